@@ -1,6 +1,5 @@
 package io.ringfence;
 
-import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +117,7 @@ public record GroupRules(
 
     private static String nextShape(List<ReplicaStatus> replicas, String active) {
         return versions(replicas.stream().filter(ReplicaStatus::reachable))
-                .filter(each -> Feature.SHAPES.isActive(each.knownFormat()) && !each.rolledBack())
+                .filter(each -> !each.rolledBack())
                 .map(VersionStatus::knownShape)
                 .filter(each -> !each.equals(active))
                 .findFirst()

@@ -160,7 +160,7 @@ class MetadataTest {
                                                         .versions()
                                                         .orElseThrow()
                                                         .format())
-                                        .isGreaterThanOrEqualTo(Feature.METADATA.format()));
+                                        .isGreaterThanOrEqualTo(Feature.HIGHEST_FORMAT));
     }
 
     @BeforeEach

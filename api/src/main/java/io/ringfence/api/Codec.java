@@ -22,7 +22,7 @@ public interface Codec<C, R> {
     /**
      * Encodes a reply for the given state machine version. Sessions store replies, and all replicas
      * must store the same bytes, so a codec may change its encoding only with a new version. The
-     * version is 0 while some replicas run a build without versions.
+     * version is 0 for entries that precede the first version in the log.
      */
     default byte[] encodeReply(R reply, int version) {
         return encodeReply(reply);

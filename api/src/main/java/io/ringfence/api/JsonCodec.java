@@ -57,12 +57,7 @@ public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Co
      */
     @Override
     public byte[] encodeReply(R reply) {
-        return encodeReply(reply, 1);
-    }
-
-    @Override
-    public byte[] encodeReply(R reply, int version) {
-        return json().encodeReply(reply, version);
+        return json().encodeReply(reply);
     }
 
     @Override

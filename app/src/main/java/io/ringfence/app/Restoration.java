@@ -1,8 +1,10 @@
 package io.ringfence.app;
 
+import io.ringfence.entity.internal.levels.EntityPages;
 import io.ringfence.entity.internal.store.EntityBackup;
 import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.entity.internal.store.StoppedEntities;
+import io.ringfence.internal.legacy.OldFormats;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkNames;
@@ -22,6 +24,7 @@ import io.ringfence.protocol.session.Sessions;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,8 +47,12 @@ final class Restoration implements AutoCloseable {
     /** Writes a new snapshot of entities without sessions, and reads it back. */
     Snapshot write(
             LogPosition at, Digest chain, PendingEffects effects, EntityBackup.Entries entries) {
-        SnapshotRecords records =
-                new SnapshotRecords(Sessions.NONE, effects, entities.write(entries, at.format()));
+        // The first start converts a snapshot of an old data format.
+        Iterator<byte[]> state =
+                OldFormats.include(at.format())
+                        ? EntityPages.records(entries.count(), entries.run())
+                        : entities.write(entries);
+        SnapshotRecords records = new SnapshotRecords(Sessions.NONE, effects, state);
         return entities.complete(write(at, chain, records));
     }
 

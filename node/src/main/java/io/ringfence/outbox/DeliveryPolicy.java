@@ -19,8 +19,8 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>After its last attempt an event becomes a dead letter, and later events are delivered. A dead
- * letter stays in the replicated state until an operator retries or drops it. The policy applies
- * once data format 3 is active, and may change in any release.
+ * letter stays in the replicated state until an operator retries or drops it. The policy may change
+ * in any release.
  *
  * @param <E> events
  */

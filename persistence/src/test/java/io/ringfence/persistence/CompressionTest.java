@@ -8,7 +8,6 @@ import io.ringfence.persistence.journal.Compression;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.replica.Event;
@@ -31,18 +30,11 @@ class CompressionTest {
                     + "1411090014190900332ad00f1c000f0200ffffffffffffffbd90190000000000000000";
 
     private final RingfenceSerializer serializer = new RingfenceSerializer();
-    private final Compression compression = new Compression(Feature.COMPRESSION::format);
+    private final Compression compression = new Compression();
 
     private static Event append(byte[] command) {
         Entry entry = Entry.of(EntryId.of(1, 1), 1, new Content.Command(Payload.wrap(command)));
         return new Event.EntriesAppended(EntryId.ZERO, List.of(entry), Index.ZERO);
-    }
-
-    @Test
-    void aGroupThatCanStillBeDowngradedHasPlainRows() {
-        Event large = append(new byte[10_000]);
-
-        assertThat(new Compression(() -> 3).toJournal(large)).isSameAs(large);
     }
 
     @ParameterizedTest

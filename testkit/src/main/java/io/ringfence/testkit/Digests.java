@@ -29,7 +29,7 @@ final class Digests {
         if (codec instanceof MappedSnapshots<S, ?> mapped) {
             return encodePart(mapped, state, version);
         }
-        if (codec instanceof JsonSnapshots<S> json) return json.encodeSmall(state, version);
+        if (codec instanceof JsonSnapshots<S> json) return json.encodeSmall(state);
         return codec.encode(state, version);
     }
 

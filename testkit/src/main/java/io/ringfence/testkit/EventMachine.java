@@ -7,7 +7,7 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.codec.JsonFormat;
+import io.ringfence.internal.legacy.OldFormats;
 
 /** An event-sourced state machine as a follower runs it: it only applies events. */
 record EventMachine<S, E>(
@@ -44,7 +44,7 @@ record EventMachine<S, E>(
     }
 
     Codec<E, String> codec(int format) {
-        return new Events<>(JsonFormat.in(format, events));
+        return new Events<>(OldFormats.events(format, events));
     }
 
     /** Events have no replies. */

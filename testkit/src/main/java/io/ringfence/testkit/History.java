@@ -3,11 +3,9 @@ package io.ringfence.testkit;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.internal.legacy.OldFormats;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -27,6 +25,9 @@ final class History<S, C, R> {
     /** A field in the line of the empty state. The first data format lacks it. */
     private static final String FORMAT = "format";
 
+    /** The value of that field: the first data format that has the current JSON. */
+    private static final int JSON_FORMAT = 1;
+
     private static final String FILLED =
             "%s is new, and replicas would differ in it: leave it null, 0 or false until an entry"
                     + " that only this release writes fills it";
@@ -40,7 +41,7 @@ final class History<S, C, R> {
     private final IntFunction<Codec<C, R>> readers;
 
     History(StateMachine<S, C, R> machine, HistoryFile file, HistoryTypes types) {
-        this(machine, file, types, format -> MachineFormats.in(format, machine.codec()));
+        this(machine, file, types, format -> OldFormats.commands(format, machine.codec()));
     }
 
     /** {@code readers} returns the state machine's codec for each data format. */
@@ -76,10 +77,10 @@ final class History<S, C, R> {
     private void write(List<LogEntry> log) {
         List<String> lines = new ArrayList<>(file.lines());
         if (!lines.isEmpty()) lines.add("");
-        HistorySegment<S, C, R> segment = segment(Feature.ORDERED_JSON.format());
+        HistorySegment<S, C, R> segment = segment(JSON_FORMAT);
         String state = segment.initial().state();
         Map<String, String> first = segment.initial().values();
-        first.put(FORMAT, String.valueOf(Feature.ORDERED_JSON.format()));
+        first.put(FORMAT, String.valueOf(JSON_FORMAT));
         lines.add(JsonText.object(first));
         for (LogEntry entry : log) {
             Map<String, String> line = new LinkedHashMap<>();
@@ -123,7 +124,7 @@ final class History<S, C, R> {
     private int format(Line line) {
         try {
             String format = JsonText.values(line.text).get(FORMAT);
-            return format == null ? JsonFormat.FIRST : Integer.parseInt(format);
+            return format == null ? OldFormats.FIRST : Integer.parseInt(format);
         } catch (RuntimeException e) {
             throw unreadable(line, e);
         }

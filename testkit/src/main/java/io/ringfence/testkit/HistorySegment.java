@@ -4,10 +4,9 @@ import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.codec.JsonFormat;
+import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.values.Difference;
-import io.ringfence.internal.context.ExceptionText;
-import io.ringfence.protocol.format.Feature;
+import io.ringfence.internal.legacy.OldFormats;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,7 +74,7 @@ final class HistorySegment<S, C, R> {
             state = applied.state();
             return new EntryResult(replyField(applied.reply()), text(state));
         } catch (Exception e) {
-            String why = JsonText.quoted(ExceptionText.deterministic(e));
+            String why = JsonText.quoted(FailureText.deterministic(e));
             return new EntryResult(Map.of(FAILED, why), text(state));
         }
     }
@@ -98,7 +97,8 @@ final class HistorySegment<S, C, R> {
      */
     EntryResult recorded(Map<String, String> line) {
         if (line.containsKey(STATE)) {
-            recorded = text(state(JsonFormat.in(format, machine.snapshots()), line.get(STATE)));
+            recorded =
+                    text(state(OldFormats.snapshots(format, machine.snapshots()), line.get(STATE)));
         }
         if (line.containsKey(FAILED)) {
             return new EntryResult(Map.of(FAILED, line.get(FAILED)), recorded);
@@ -112,7 +112,7 @@ final class HistorySegment<S, C, R> {
     void skip(Map<String, String> line) {
         if (!line.containsKey(STATE)) return;
         try {
-            state = state(JsonFormat.in(format, machine.snapshots()), line.get(STATE));
+            state = state(OldFormats.snapshots(format, machine.snapshots()), line.get(STATE));
             recorded = text(state);
         } catch (IllegalArgumentException e) {
             abandoned = true;
@@ -127,7 +127,7 @@ final class HistorySegment<S, C, R> {
     /** The first data format sorted all maps, so its lines say nothing about their order. */
     boolean same(EntryResult before, EntryResult now) {
         if (before.equals(now)) return true;
-        if (Feature.ORDERED_JSON.isActive(format)) return false;
+        if (format != OldFormats.FIRST) return false;
         return Difference.ignoringOrder(decoded(before), decoded(now)).isEmpty();
     }
 

@@ -2,7 +2,7 @@ package io.ringfence.testkit;
 
 import io.ringfence.api.Applied;
 import io.ringfence.api.StateMachine;
-import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.api.internal.FailureText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
@@ -94,7 +94,7 @@ final class MachineReplica<S, C, R> {
 
     /** Keeps the exception's message, which replicas store and compare. */
     private static EncodedReply thrown(Throwable e) {
-        String message = ExceptionText.deterministic(e);
+        String message = FailureText.deterministic(e);
         return new EncodedReply(
                 THROWN, message.getBytes(StandardCharsets.UTF_8), "failed: " + message);
     }

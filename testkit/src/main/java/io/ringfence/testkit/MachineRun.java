@@ -7,6 +7,7 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
@@ -21,6 +22,7 @@ import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.effects.TimerWindow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Runs an event-sourced state machine in a unit test, without a cluster or a database:
@@ -168,13 +171,28 @@ public final class MachineRun<S, C, E, R> {
     }
 
     private void fireUntil(long endMillis) {
-        while (!effects.timers().isEmpty() && effects.nextTimerMillis() <= endMillis) {
-            ScheduledTimer timer = effects.timers().first();
+        for (Optional<ScheduledTimer> next = nextTimer();
+                next.isPresent() && next.get().atMillis() <= endMillis;
+                next = nextTimer()) {
+            ScheduledTimer timer = next.get();
             nowMillis = Math.max(nowMillis, timer.atMillis());
             EncodedDecision<S> decided =
                     machine.onTimer(state, next(Metadata.NONE), timer.key(), guard);
             append(decided, decided.effects().firing(timer.key(), nowMillis), Metadata.NONE);
         }
+    }
+
+    private Optional<ScheduledTimer> nextTimer() {
+        return waitingTimers().findFirst();
+    }
+
+    /** Entities store their timers in the state. */
+    private Stream<ScheduledTimer> waitingTimers() {
+        if (!(state instanceof EntityMap entities)) return effects.timers().stream();
+        TimerWindow window = entities.timers().window();
+        return window.horizon().equals(TimerWindow.END)
+                ? window.timers().stream()
+                : entities.timersFrom(window.next());
     }
 
     /** Decides on a timer as at that time, and changes nothing. */
@@ -342,7 +360,7 @@ public final class MachineRun<S, C, E, R> {
     /** The time of each timer by its key, in the order in which they fire. */
     public Map<String, Instant> timers() {
         Map<String, Instant> timers = new LinkedHashMap<>();
-        effects.timers()
+        waitingTimers()
                 .forEach(timer -> timers.put(timer.key(), Instant.ofEpochMilli(timer.atMillis())));
         return Collections.unmodifiableMap(timers);
     }

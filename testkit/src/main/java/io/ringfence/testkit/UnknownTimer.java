@@ -6,7 +6,6 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
-import io.ringfence.protocol.effects.ScheduledTimer;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
@@ -32,7 +31,7 @@ record UnknownTimer(MachineRun<EntityMap, ?, EntityEvent, ?> partition) {
                 });
         for (String id : ids) {
             if (partition.state().get(id) == null) continue;
-            Optional<String> action = decision(id).flatMap(made -> action(id, made, timers));
+            Optional<String> action = decision(id).flatMap(made -> action(id, made));
             if (action.isEmpty()) continue;
             return Optional.of(
                     "the entity %s %s when onTimer gets the name \"%s\""
@@ -50,23 +49,23 @@ record UnknownTimer(MachineRun<EntityMap, ?, EntityEvent, ?> partition) {
         }
     }
 
-    private Optional<String> action(
-            String id, EncodedDecision<EntityMap> made, Map<String, Instant> timers) {
-        byte[] after = made.after().get(id);
+    private Optional<String> action(String id, EncodedDecision<EntityMap> made) {
+        byte[] value = made.after().get(id);
         EntryEffects effects = made.effects();
-        if (after == null) return Optional.of("deletes itself");
-        byte[] before = partition.state().get(id);
-        if (!Arrays.equals(StoredEntity.of(before).state(), StoredEntity.of(after).state())) {
+        if (value == null) return Optional.of("deletes itself");
+        StoredEntity before = StoredEntity.of(partition.state().get(id));
+        StoredEntity after = StoredEntity.of(value);
+        if (!Arrays.equals(before.state(), after.state())) {
             return Optional.of("changes its state");
         }
         if (!effects.sent().isEmpty()) return Optional.of("sends a message");
         if (!effects.outboxes().isEmpty()) return Optional.of("publishes an event");
-        if (effects.cancelled().stream().anyMatch(timers::containsKey)) {
+        if (!after.timers().keySet().containsAll(before.timers().keySet())) {
             return Optional.of("cancels a timer");
         }
-        for (ScheduledTimer each : effects.scheduled()) {
-            boolean same = Instant.ofEpochMilli(each.atMillis()).equals(timers.get(each.key()));
-            if (!same && !EntityIds.nameOf(each.key()).equals(NAME)) {
+        for (Map.Entry<String, Long> each : after.timers().entrySet()) {
+            boolean same = each.getValue().equals(before.timers().get(each.getKey()));
+            if (!same && !each.getKey().equals(NAME)) {
                 return Optional.of("schedules another timer");
             }
         }

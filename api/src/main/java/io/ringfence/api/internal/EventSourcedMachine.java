@@ -11,9 +11,9 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.JsonSnapshots;
 import io.ringfence.api.internal.codec.MissingFields;
+import io.ringfence.api.internal.codec.StoredDefaults;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.protocol.EntryId;
@@ -22,7 +22,6 @@ import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Sent;
-import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,13 +44,12 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     private final Codec<C, R> codec;
     private final EventCodec<E> events;
     private final SnapshotCodec<S> snapshots;
-    private final int format;
+
     private final Partition partition;
 
-    /** This state machine in each data format. */
-    private final List<EventSourcedMachine<S, C, E, R>> formats;
+    /** Encodes the replies of decisions. */
+    private final Codec<C, R> replies;
 
-    /** Uses the state machine's own codecs, which write the current data format. */
     public EventSourcedMachine(EventSourced<S, C, E, R> definition) {
         this(
                 definition,
@@ -76,22 +74,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         this.events = events;
         this.snapshots = snapshots;
         this.partition = partition;
-        this.format = Feature.ORDERED_JSON.format();
-        this.formats = new ArrayList<>();
-        for (int each = JsonFormat.FIRST; each <= Feature.HIGHEST_FORMAT; each++) {
-            formats.add(new EventSourcedMachine<>(this, each));
-        }
-    }
-
-    private EventSourcedMachine(EventSourcedMachine<S, C, E, R> given, int format) {
-        this.definition = given.definition;
-        this.hooks = given.hooks;
-        this.codec = MachineFormats.in(format, given.codec);
-        this.events = JsonFormat.in(format, given.events);
-        this.snapshots = JsonFormat.in(format, given.snapshots);
-        this.format = format;
-        this.partition = given.partition;
-        this.formats = given.formats;
+        this.replies = MachineFormats.ofReplica(codec);
     }
 
     /** The same state machine for one partition. It shares the codecs with this one. */
@@ -107,7 +90,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             return new EventSourcedMachine<>(bound, bound.codec(), events, state, partition);
         }
         return new EventSourcedMachine<>(
-                definition, commands, JsonFormat.with(stored, events), state, partition);
+                definition, commands, StoredDefaults.with(stored, events), state, partition);
     }
 
     /** See {@link MachineOfKinds#readBy}. */
@@ -153,11 +136,6 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         String other = " has another state machine: pass the same instance as to Group.of";
         return of(machine, wanted)
                 .orElseThrow(() -> new IllegalArgumentException("the group " + group + other));
-    }
-
-    /** The same state machine, with codecs that write and read that data format. */
-    public EventSourcedMachine<S, C, E, R> in(int format) {
-        return formats.get(Math.min(format, Feature.HIGHEST_FORMAT));
     }
 
     public EventSourced<S, C, E, R> definition() {
@@ -281,7 +259,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             int receiver = receiver(each);
             try {
                 byte[] encoded = codec.encodeCommand((C) each);
-                Payload message = Payload.wrap(hooks.addressed((C) each, encoded, format));
+                Payload message = Payload.wrap(hooks.addressed((C) each, encoded));
                 sent.add(Sent.to(receiver, message).withPair(pair(sender.get(), (C) each)));
             } catch (Throwable e) {
                 throw failure("the command " + each.getClass().getName() + " cannot be sent", e);
@@ -326,10 +304,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         Optional<String> difference;
         try {
             read = requireNonNull(events.decode(bytes.toByteArray()), "decode returned null");
-            difference =
-                    Feature.ORDERED_JSON.isActive(format)
-                            ? Difference.between(event, read)
-                            : Difference.ignoringOrder(event, read);
+            difference = Difference.between(event, read);
         } catch (Throwable e) {
             throw failure(name(event) + " cannot be read back", e);
         }
@@ -340,7 +315,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     private Payload encodeReply(R reply, Context context) {
         try {
-            byte[] bytes = codec.encodeReply(reply, context.version());
+            byte[] bytes = replies.encodeReply(reply, context.version());
             requireNonNull(bytes, "encodeReply returned null");
             // Some codecs write a null that they cannot read. Others support it.
             if (reply == null) codec.decodeReply(bytes.clone());
@@ -364,7 +339,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     /** See {@link MachineHooks#published}. */
     public Payload published(Payload event) {
-        return hooks.published(event, format);
+        return hooks.published(event);
     }
 
     public S fold(S state, List<E> events) {

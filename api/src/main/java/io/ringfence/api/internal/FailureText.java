@@ -2,6 +2,7 @@ package io.ringfence.api.internal;
 
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.Set;
 
 /** Describes what a state machine or a codec threw, in a text of limited length. */
 public final class FailureText {
@@ -32,6 +33,19 @@ public final class FailureText {
                     "kotlin.NoWhenBranchMatchedException",
                     "kotlin.UninitializedPropertyAccessException",
                     "scala.MatchError");
+
+    /**
+     * Exceptions that the JVM throws itself. JIT-compiled code may omit their message, starting at
+     * a different time on each replica.
+     */
+    private static final Set<Class<?>> JVM_EXCEPTIONS =
+            Set.of(
+                    ArithmeticException.class,
+                    ArrayIndexOutOfBoundsException.class,
+                    ArrayStoreException.class,
+                    ClassCastException.class,
+                    NegativeArraySizeException.class,
+                    NullPointerException.class);
 
     private FailureText() {}
 
@@ -73,6 +87,13 @@ public final class FailureText {
     public static String message(Throwable thrown) {
         String message = ownMessage(thrown);
         return message == null ? thrown.getClass().getName() : message;
+    }
+
+    /** A text that is equal on all replicas, if the state machine's own messages are. */
+    public static String deterministic(Throwable thrown) {
+        return JVM_EXCEPTIONS.contains(thrown.getClass())
+                ? thrown.getClass().getName()
+                : message(thrown);
     }
 
     private static String ownMessage(Throwable thrown) {

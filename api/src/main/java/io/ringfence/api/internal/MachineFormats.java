@@ -6,20 +6,23 @@ import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.JsonCommands;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.api.internal.codec.StoredDefaults;
 import io.ringfence.protocol.types.TypeGraph;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Finds out which data formats the codecs of a state machine have: see {@link JsonFormat}. */
+/** Finds the JSON codecs of a state machine, and adapts them to a replica. */
 public final class MachineFormats {
     private MachineFormats() {}
 
-    public static <C, R> Codec<C, R> in(int format, Codec<C, R> codec) {
+    /**
+     * The codec whose replies have all fields, because clients do not know the group's defaults.
+     */
+    public static <C, R> Codec<C, R> ofReplica(Codec<C, R> codec) {
         JsonCommands<C, R> json = json(codec);
-        return json == null ? codec : json.in(format);
+        return json == null ? codec : new JsonCommands<>(json.command(), json.reply(), true);
     }
 
     /**
@@ -34,7 +37,7 @@ public final class MachineFormats {
                         : new JsonCommands<>(
                                 json.command().with(stored, TypeGraph.ROOT, ReleaseTypes.COMMANDS),
                                 json.reply().with(stored));
-        SnapshotCodec<S> snapshots = JsonFormat.with(stored, machine.snapshots());
+        SnapshotCodec<S> snapshots = StoredDefaults.with(stored, machine.snapshots());
         return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
                 ? sourced.with(stored, codec, snapshots)
                 : new WithCodecs<>(machine, codec, snapshots);

@@ -26,7 +26,7 @@ public interface MachineHooks<C> {
 
     /** Replaces a decision that is too large with a shorter one, or with a rejection of its own. */
     default <S> Optional<EncodedDecision<S>> tooLarge(
-            S before, EncodedDecision<S> decided, int bytesMax, int format) {
+            S before, EncodedDecision<S> decided, int bytesMax) {
         return Optional.empty();
     }
 
@@ -36,12 +36,12 @@ public interface MachineHooks<C> {
     }
 
     /** What an outbox holds of an encoded event. Equal on all replicas. */
-    default Payload published(Payload event, int format) {
+    default Payload published(Payload event) {
         return event;
     }
 
     /** What an outbox holds of an encoded message. */
-    default byte[] addressed(C message, byte[] encoded, int format) {
+    default byte[] addressed(C message, byte[] encoded) {
         return encoded;
     }
 

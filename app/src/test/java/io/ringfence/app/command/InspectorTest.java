@@ -134,7 +134,7 @@ class InspectorTest {
                                                 .versions()
                                                 .orElseThrow()
                                                 .format())
-                                .isGreaterThanOrEqualTo(Feature.METADATA.format()));
+                                .isGreaterThanOrEqualTo(Feature.HIGHEST_FORMAT));
         put("hostile/1", HOSTILE);
         put(new Put("invoice", "", Optional.of(NUMBERS)));
         for (int i = 0; i < 30; i++) put("note-%02d".formatted(i), "text " + i);

@@ -18,7 +18,6 @@ import io.ringfence.entity.internal.store.EntitySnapshots;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EncodedDecision;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.types.TypeGraph;
 import java.util.HashMap;
 import java.util.List;
@@ -271,8 +270,8 @@ public final class EntityMachine
 
     @Override
     public <S> Optional<EncodedDecision<S>> tooLarge(
-            S before, EncodedDecision<S> decided, int bytesMax, int format) {
-        return LargeDecisions.limited(before, decided, bytesMax, format);
+            S before, EncodedDecision<S> decided, int bytesMax) {
+        return LargeDecisions.limited(before, decided, bytesMax);
     }
 
     /**
@@ -286,14 +285,12 @@ public final class EntityMachine
     }
 
     @Override
-    public Payload published(Payload event, int format) {
-        if (!Feature.BARE_EVENTS.isActive(format)) return event;
+    public Payload published(Payload event) {
         return Payload.wrap(events().encode(events().decode(event.toByteArray()).bare()));
     }
 
     @Override
-    public byte[] addressed(Object message, byte[] encoded, int format) {
-        if (!Feature.HELD_MESSAGES.isActive(format)) return encoded;
+    public byte[] addressed(Object message, byte[] encoded) {
         return new Addressed(key(message), encoded).bytes();
     }
 

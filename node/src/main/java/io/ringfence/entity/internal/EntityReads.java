@@ -28,7 +28,7 @@ final class EntityReads<C> implements ReadAhead<C> {
     /** How many of the waiting requests, and how many timers, one batch covers. */
     private static final int WINDOW = 256;
 
-    private record Decoded<C>(C request, String id, int format) {}
+    private record Decoded<C>(C request, String id) {}
 
     private final EventSourcedMachine<?, C, ?, ?> machine;
     private final EntityFiles files;
@@ -111,8 +111,8 @@ final class EntityReads<C> implements ReadAhead<C> {
     }
 
     @Override
-    public boolean isLoaded(Object state, Payload request, int format) {
-        return ofRequests.isLoaded((EntityMap) state, keyOf(request, format));
+    public boolean isLoaded(Object state, Payload request) {
+        return ofRequests.isLoaded((EntityMap) state, keyOf(request));
     }
 
     @Override
@@ -127,9 +127,8 @@ final class EntityReads<C> implements ReadAhead<C> {
     }
 
     @Override
-    public List<ScheduledTimer> timersOf(
-            Object state, Payload request, int format, PendingEffects heap) {
-        String id = keyOf(request, format).orElse(null);
+    public List<ScheduledTimer> timersOf(Object state, Payload request, PendingEffects heap) {
+        String id = keyOf(request).orElse(null);
         if (id == null) return List.of();
         EntityMap entities = (EntityMap) state;
         List<ScheduledTimer> all = new ArrayList<>();
@@ -157,13 +156,13 @@ final class EntityReads<C> implements ReadAhead<C> {
     }
 
     @Override
-    public Optional<String> keyOf(Payload request, int format) {
+    public Optional<String> keyOf(Payload request) {
         Decoded<C> known = decoded.get(request);
-        if (known != null && known.format() == format) return Optional.of(known.id());
+        if (known != null) return Optional.of(known.id());
         try {
-            C read = machine.in(format).codec().decodeCommand(request.toByteArray());
+            C read = machine.codec().decodeCommand(request.toByteArray());
             String id = machine.key(read);
-            decoded.put(request, new Decoded<>(read, id, format));
+            decoded.put(request, new Decoded<>(read, id));
             return Optional.of(id);
         } catch (Throwable e) {
             // The decision or the query fails in the same way, before it reads anything.
@@ -195,7 +194,6 @@ final class EntityReads<C> implements ReadAhead<C> {
             Object state,
             Stream<ScheduledTimer> timers,
             Stream<Payload> requests,
-            int format,
             Runnable onLoaded) {
         if (missingTimers.isPresent()) {
             EntityMap before = missingTimers.get();
@@ -207,7 +205,7 @@ final class EntityReads<C> implements ReadAhead<C> {
         }
         ofRequests.load(
                 (EntityMap) state,
-                requests.limit(WINDOW).flatMap(each -> keyOf(each, format).stream()),
+                requests.limit(WINDOW).flatMap(each -> keyOf(each).stream()),
                 onLoaded);
         ofTimers.load(
                 (EntityMap) state,

@@ -15,9 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Collects what one decision does to a stored entity and its timers. From data format 5 on, new
- * timers are stored with the entities (ADR 0085). Earlier ones are effects of their entries, and
- * stay in the heap. Not thread-safe.
+ * Collects what one decision does to a stored entity and its timers. New timers are stored with the
+ * entities (ADR 0085). Those from before data format 5 stay in the heap. Not thread-safe.
  */
 final class EntityWrite {
     /** A value that shrinks by less is not worth a longer entry. */
@@ -93,14 +92,10 @@ final class EntityWrite {
         List.copyOf(timers().keySet()).forEach(this::cancel);
     }
 
-    /** Replaces the timer with that name. A stored one is not due before {@code earliestMillis}. */
+    /** Replaces the timer with that name. It is not due before {@code earliestMillis}. */
     void schedule(String name, Instant at, long earliestMillis) {
         String key = EntityIds.timer(id, name);
-        if (!entities.isSegmented()) {
-            timers().put(name, StoredEntity.IN_HEAP);
-            inHeap = inHeap.schedule(key, at);
-            return;
-        }
+
         cancel(name);
         long atMillis = Math.max(earliestMillis, DecisionEffects.millis(at));
         timers().put(name, atMillis);
@@ -118,7 +113,7 @@ final class EntityWrite {
      */
     EntityEvent event(byte[] event, Write write, byte[] state) {
         byte[] value = new StoredEntity(state, timers == null ? stored.timers() : timers).value();
-        if (!entities.isSegmented()) return new EntityEvent(id, event, write, value);
+
         int leftBytes = write == Write.DELETE ? 0 : EntityMap.encodedBytes(id, value);
         int freedBytes =
                 leftBytes == 0 || storedBytes - leftBytes >= FREED_BYTES_MIN

@@ -3,7 +3,6 @@ package io.ringfence.entity.internal;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
-import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +13,13 @@ final class LargeDecisions {
 
     /** Empty for a decision without events, which names no entity. */
     static <S> Optional<EncodedDecision<S>> limited(
-            S before, EncodedDecision<S> decided, int bytesMax, int format) {
+            S before, EncodedDecision<S> decided, int bytesMax) {
         List<?> events = decided.decoded();
         if (events.isEmpty()) return Optional.empty();
         EntityEvent last = (EntityEvent) events.get(events.size() - 1);
         EncodedDecision<S> shorter = decided;
         if (last.write() == EntityEvent.Write.DELETE || last.value().length == 0) {
-            if (Feature.CANCELLED_OWNERS.isActive(format)) shorter = cancellingAll(shorter, last);
+            shorter = cancellingAll(shorter, last);
             if (shorter.sizeBytes() > bytesMax) shorter = withoutFinalState(shorter, last);
         }
         if (shorter.sizeBytes() <= bytesMax) return Optional.of(shorter);

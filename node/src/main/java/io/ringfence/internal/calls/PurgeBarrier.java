@@ -2,12 +2,10 @@ package io.ringfence.internal.calls;
 
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.VersionStatus;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.format.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +28,7 @@ final class PurgeBarrier {
     PurgeBarrier(PurgeWaits waits) {
         this.waits = waits;
         waits.until(this::refresh);
-        statuses.forEach(PurgeBarrier::requireFormat);
+
         this.ends = statuses.stream().map(PurgeBarrier::endOf).toList();
     }
 
@@ -39,19 +37,6 @@ final class PurgeBarrier {
                 .map(ReplicaStatus::last)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-    }
-
-    private static void requireFormat(PartitionStatus status) {
-        int format =
-                status.leader()
-                        .flatMap(ReplicaStatus::versions)
-                        .map(VersionStatus::format)
-                        .orElse(0);
-        if (Feature.PURGES.isActive(format)) return;
-        throw new PurgeWaits.Failure(
-                ("it needs data format %d, and %s has format %d: upgrade all nodes, and activate"
-                                + " the release")
-                        .formatted(Feature.PURGES.format(), status.name(), format));
     }
 
     EntryId end(int partition) {

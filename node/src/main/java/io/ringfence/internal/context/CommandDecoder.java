@@ -3,20 +3,16 @@ package io.ringfence.internal.context;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.types.TypeReaders;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Rejects a command that this release cannot decode, instead of appending it. A replica of a later
@@ -25,8 +21,7 @@ import java.util.stream.IntStream;
 final class CommandDecoder implements SpeculativeState {
     private final StateMachine<?, ?, ?> machine;
 
-    /** One for each data format. */
-    private final List<Codec<?, ?>> codecs;
+    private final Codec<?, ?> codec;
 
     private final TypeLimits limits;
     private final GroupTypes types;
@@ -43,21 +38,17 @@ final class CommandDecoder implements SpeculativeState {
         this.types = types;
         this.errors = errors;
         this.published = published;
-        Codec<?, ?> codec = machine.codec();
+
         this.machine = machine;
-        this.codecs =
-                IntStream.rangeClosed(JsonFormat.FIRST, Feature.ORDERED_JSON.format())
-                        .<Codec<?, ?>>mapToObj(each -> MachineFormats.in(each, codec))
-                        .toList();
+        this.codec = machine.codec();
     }
 
     @Override
     public Prepared decide(Entry command, int version, int format) {
-        // Until a version is active, some replicas may not support rejection entries.
-        if (version == 0) return new Prepared(command, this);
+
         Content.Command c = (Content.Command) command.content();
         try {
-            Codec<?, ?> codec = codecs.get(Math.min(format, Feature.ORDERED_JSON.format()));
+
             Object read = codec.decodeCommand(c.payload().toByteArray());
             Entry entry =
                     limits.gate().isOpen(ReleaseTypes.COMMANDS)
@@ -103,7 +94,7 @@ final class CommandDecoder implements SpeculativeState {
     @Override
     public Growth growth(Payload command, Prepared decided, int format) {
         return decided.entry().content() instanceof Content.Command
-                ? DeclaredGrowth.of(machine, command, format, errors)
+                ? DeclaredGrowth.of(machine, command, errors)
                 : Growth.NONE;
     }
 

@@ -1,7 +1,6 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Growth;
 
@@ -10,10 +9,9 @@ public final class DeclaredGrowth {
     private DeclaredGrowth() {}
 
     public static <C> Growth of(
-            StateMachine<?, C, ?> machine, Payload command, int format, MachineErrors errors) {
+            StateMachine<?, C, ?> machine, Payload command, MachineErrors errors) {
         try {
-            C decoded =
-                    MachineFormats.in(format, machine.codec()).decodeCommand(command.toByteArray());
+            C decoded = machine.codec().decodeCommand(command.toByteArray());
             return machine.mayGrow(decoded) ? Growth.GROWS : Growth.NONE;
         } catch (UnsupportedOperationException undeclared) {
             return Growth.UNKNOWN;

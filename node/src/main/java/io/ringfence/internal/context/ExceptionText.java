@@ -1,26 +1,12 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.protocol.format.Feature;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Describes an exception, such as one that a state machine threw, in one line. */
 public final class ExceptionText {
-    /**
-     * Exceptions that the JVM throws itself. JIT-compiled code may omit their message, starting at
-     * a different time on each replica.
-     */
-    private static final Set<Class<?>> JVM_EXCEPTIONS =
-            Set.of(
-                    ArithmeticException.class,
-                    ArrayIndexOutOfBoundsException.class,
-                    ArrayStoreException.class,
-                    ClassCastException.class,
-                    NegativeArraySizeException.class,
-                    NullPointerException.class);
 
     /** The sentences that quote an exception. The groups are the text before and after it. */
     private static final List<Pattern> QUOTES =
@@ -57,19 +43,11 @@ public final class ExceptionText {
                 + "). If a later one can, send it again once all nodes run that";
     }
 
-    /** A text that is equal on all replicas, if the state machine's own messages are. */
-    public static String deterministic(Throwable e) {
-        return JVM_EXCEPTIONS.contains(e.getClass()) ? e.getClass().getName() : message(e);
-    }
-
     /**
      * The text that a session stores for an exception. Replicas compare digests of these texts, so
-     * the text for a given data format must never change.
+     * only a new data format may change them.
      */
-    public static String forSession(Throwable e, int format) {
-        // Builds that know only the first format fail on anything but a RuntimeException.
-        boolean first = !Feature.FAILURE_TEXTS.isActive(format);
-        if (first && e instanceof RuntimeException) return deterministic(e);
+    public static String forSession(Throwable e) {
         // The messages of these exceptions differ between JDK versions.
         if (FailureText.isProgrammingError(e)) return FailureText.ERROR + e.getClass().getName();
         return FailureText.of(e);

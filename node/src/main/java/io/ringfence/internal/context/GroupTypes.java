@@ -5,10 +5,10 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.AwaitsUpgrade;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.MappedSnapshots;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.api.internal.codec.StoredDefaults;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.TypeShape;
@@ -145,7 +145,7 @@ public final class GroupTypes {
     public <S> SnapshotCodec<S> withDefaults(SnapshotCodec<S> codec, TypeShape shape) {
         if (bound == null || newest(shape).isEmpty()) return codec;
         MissingFields then = release.missingFields(newest(shape));
-        return JsonFormat.with(() -> then, codec);
+        return StoredDefaults.with(() -> then, codec);
     }
 
     /** Either a partition's replica or its node's table may be behind the other. */

@@ -16,7 +16,6 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -75,7 +74,7 @@ public final class ReplicaStatusMapper {
                 Optional.of(process.status()),
                 Optional.of(versions(s, volatileState)),
                 shared.published().snapshotFailure(),
-                effects(s),
+                effects(),
                 shared.published().clocks(shared.clock().moment()).map(this::clock));
     }
 
@@ -90,11 +89,8 @@ public final class ReplicaStatusMapper {
                 shared.published().clockWarnings());
     }
 
-    private Optional<EffectsStatus> effects(ReplicaState s) {
-        boolean used =
-                shared.effects().areUsed()
-                        || shared.effects().wereUsed()
-                        || s.log().format() == Feature.EFFECTS.format();
+    private Optional<EffectsStatus> effects() {
+        boolean used = shared.effects().areUsed() || shared.effects().wereUsed();
         List<EffectsStatus.OverdueTask> tasks = shared.published().overdueTasks().status();
         if (!used && tasks.isEmpty()) return Optional.empty();
         EffectsStatus own = shared.effects().status();

@@ -20,7 +20,6 @@ import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.protocol.format.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,23 +142,15 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         positionChecked = true;
         succeeded();
         // Records what leaders wrote before data format 3, so that a gap in it is noticed too.
-        if (isTracking()
-                && position.event().isAfter(pending.written(outbox.name()))
+        if (position.event().isAfter(pending.written(outbox.name()))
                 && position.event().entry().compareTo(leadership.token()) < 0) {
             acknowledge(position.event(), Optional.empty());
         }
     }
 
-    private boolean isTracking() {
-        int format = shared.published().replica().orElseThrow().state().log().format();
-        return Feature.TRACKING.isActive(format);
-    }
-
     private void deliverNext() throws InterruptedException, HandlerCalls.Unwanted {
         PendingEffects pending = effects.awaitEvents(outbox.name(), acknowledged);
-        if (outbox instanceof Outbox.Each<E, C> each
-                && each.handler().policy().isPresent()
-                && isTracking()) {
+        if (outbox instanceof Outbox.Each<E, C> each && each.handler().policy().isPresent()) {
             calls.close();
             new ConcurrentDelivery<>(codec, each, run).run(leadership);
             return;

@@ -27,7 +27,7 @@ final class PositionedWrites<E> {
     private final PositionedTarget<Published<E>> target;
     private final Duration statementTimeout;
 
-    /** What this node has seen written. Before data format 3 the group does not record it. */
+    /** What this node has seen written. */
     private EventId written = EventId.ZERO;
 
     private Optional<Position> refused = Optional.empty();

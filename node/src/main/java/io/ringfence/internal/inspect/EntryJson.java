@@ -8,10 +8,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.internal.legacy.OldFormats;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
@@ -50,7 +50,7 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
                         .put("id", entry.id().toString())
                         .put("time", time(entry.stampMillis()));
         ValueJson values = new ValueJson();
-        Codec<?, ?> codec = MachineFormats.in(format, machine.codec());
+        Codec<?, ?> codec = OldFormats.commands(format, machine.codec());
         List<Payload> encoded = List.of();
         if (entry.content() instanceof Content.Command c) {
             json.put("kind", "command");
@@ -137,7 +137,8 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
 
     private JsonNode event(Payload event, int format, ValueJson values) {
         return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
-                ? values.decoded(event, unwrapped(sourced.in(format).events()::decode))
+                ? values.decoded(
+                        event, unwrapped(OldFormats.events(format, sourced.events())::decode))
                 : values.of(event);
     }
 
@@ -210,7 +211,7 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
                 "event",
                 Envelope.holdsCommands(outbox)
                         ? new ValueJson().decoded(event.event(), machine.codec()::decodeCommand)
-                        : event(event.event(), Feature.ORDERED_JSON.format(), new ValueJson()));
+                        : event(event.event(), Feature.HIGHEST_FORMAT, new ValueJson()));
         return new Page.Item(
                 with(json, event.metadata()), List.of(event.event()), event.stampMillis());
     }

@@ -9,42 +9,36 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.effects.Metadata;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A running digest over all applied entries: epoch, index, time, kind and payload. Replicas that
  * applied the same entries have the same digest. For one thread at a time.
  */
 final class AppliedDigest {
-    private final MessageDigest sha256 = sha256();
+
     private final MessageDigest checksums = new Checksums();
-    private MessageDigest hash = sha256;
+    private MessageDigest hash = checksums;
     private byte[] value = new byte[0];
 
     /** Reused for the head of each entry, and for small payloads. */
     private final ByteBuffer scratch = ByteBuffer.allocate(512);
 
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+    /** Hashes the later entries with that hash, or else with checksums. */
+    void use(Optional<MessageDigest> other) {
+        hash = other.orElse(checksums);
     }
 
     void resumeFrom(Digest digest) {
         value = digest.toByteArray();
     }
 
-    /** {@code format} is the data format that is active after the entry. */
-    void add(Entry entry, int format) {
-        hash = Feature.CHECKSUMS.isActive(format) ? checksums : sha256;
+    void add(Entry entry) {
         hash.update(value);
         scratch.clear().putLong(entry.epoch().value()).putLong(entry.index().value());
         scratch.putLong(entry.stampMillis()).put(kind(entry.content()));

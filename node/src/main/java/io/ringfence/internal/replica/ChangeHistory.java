@@ -2,7 +2,7 @@ package io.ringfence.internal.replica;
 
 import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
-import io.ringfence.api.internal.codec.JsonFormat;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
@@ -38,8 +38,7 @@ public final class ChangeHistory<R> {
 
     private final ChangeRing<R> kept;
 
-    private volatile int format = JsonFormat.FIRST;
-    private volatile Codec<?, R> codec;
+    private final Codec<?, R> codec;
 
     private volatile Runnable reader = () -> {};
     private Index first = Index.of(1);
@@ -48,22 +47,10 @@ public final class ChangeHistory<R> {
 
     /** {@code bytesMax} limits the total size of the kept changes, and may vary over time. */
     public ChangeHistory(Codec<?, R> codec, int changeBytesMax, LongSupplier bytesMax) {
-        this.codec = codec;
-        this.kept = new ChangeRing<>(codec);
+        this.codec = MachineFormats.ofReplica(codec);
+        this.kept = new ChangeRing<>(this.codec);
         this.changeBytesMax = changeBytesMax;
         this.bytesMax = bytesMax;
-    }
-
-    /** Switches to another data format and its codec, for later changes. */
-    synchronized void use(int format, Codec<?, R> codec) {
-        kept.use(codec);
-        this.codec = codec;
-        this.format = format;
-    }
-
-    /** The active data format. Thread-safe. */
-    int format() {
-        return format;
     }
 
     /** The maximum size of a change, and of all changes in one response. */

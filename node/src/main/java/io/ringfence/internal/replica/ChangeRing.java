@@ -24,7 +24,7 @@ final class ChangeRing<R> {
     private static final int BYTES = 3;
     private static final int FIELDS = 4;
 
-    private Codec<?, R> codec;
+    private final Codec<?, R> codec;
     private long[] fields;
 
     /** Null for a change that is only in the buffer. */
@@ -46,12 +46,6 @@ final class ChangeRing<R> {
         fields = new long[CAPACITY_MIN * FIELDS];
         objects = new ArrayList<>(Collections.nCopies(CAPACITY_MIN, null));
         buffer = new byte[CAPACITY_MIN];
-    }
-
-    /** Later changes are encoded by that codec. The earlier ones keep theirs. */
-    void use(Codec<?, R> next) {
-        for (int position = 0; position < size; position++) get(position);
-        codec = next;
     }
 
     int size() {

@@ -5,7 +5,6 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.AwaitsUpgrade;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.internal.context.DeclaredGrowth;
@@ -98,13 +97,12 @@ public record EventDecider<S, C>(
                         .map(all -> all.stream().takeWhile(t -> t.atMillis() <= soonMillis))
                         .reduce(Stream.empty(), Stream::concat),
                 r.deferred().all().values().stream().map(DeferredRequests.Request::command),
-                ahead.format(),
                 onLoaded);
     }
 
     @Override
     public boolean isLoaded(S state, Payload command, int format) {
-        return reads.isLoaded(state, command, format);
+        return reads.isLoaded(state, command);
     }
 
     @Override
@@ -120,12 +118,12 @@ public record EventDecider<S, C>(
     @Override
     public List<ScheduledTimer> timersOf(
             S state, Payload command, int format, PendingEffects heap) {
-        return reads.timersOf(state, command, format, heap);
+        return reads.timersOf(state, command, heap);
     }
 
     @Override
     public Optional<String> keyOfWaiting(Payload command, int format) {
-        return reads.keyOf(command, format);
+        return reads.keyOf(command);
     }
 
     @Override
@@ -151,21 +149,20 @@ public record EventDecider<S, C>(
     @Override
     public EncodedDecision<S> decide(S state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
-        EventSourcedMachine<S, C, ?, ?> inFormat = machine.in(format);
+
         C decoded = reads.take(payload).orElse(null);
         try {
-            if (decoded == null) decoded = inFormat.codec().decodeCommand(payload.toByteArray());
+            if (decoded == null) decoded = machine.codec().decodeCommand(payload.toByteArray());
         } catch (Throwable e) {
             Optional<String> early =
-                    MachineFormats.isJson(inFormat.codec())
+                    MachineFormats.isJson(machine.codec())
                             ? types.ofUndecodable(e)
                             : Optional.empty();
             if (early.isPresent()) return EncodedDecision.awaitingUpgrade(early.get(), state);
             errors().logIfUnexpected("decoding a command", e);
             return EncodedDecision.refused(ExceptionText.unreadable(e), state);
         }
-        EncodedDecision<S> decision =
-                limited(state, decide(inFormat, state, decoded, command, version), format);
+        EncodedDecision<S> decision = limited(state, decide(state, decoded, command, version));
         boolean explained =
                 shared.groupSettings().inspector() || shared.effects().explainsDecisions();
         boolean named = explained && decoded != null;
@@ -173,7 +170,7 @@ public record EventDecider<S, C>(
     }
 
     /** Keeps the events, the effects and the reply within the size of one command. */
-    private EncodedDecision<S> limited(S before, EncodedDecision<S> decided, int format) {
+    private EncodedDecision<S> limited(S before, EncodedDecision<S> decided) {
         if (decided.sizeBytes() <= bytesMax) return decided;
         String parts =
                 decided.effects().isEmpty()
@@ -183,7 +180,7 @@ public record EventDecider<S, C>(
                 "%s have %s bytes, and may have %s together (ringfence.leader.command-size)"
                         .formatted(parts, decided.sizeBytes(), bytesMax);
         return machine.hooks()
-                .tooLarge(before, decided, bytesMax, format)
+                .tooLarge(before, decided, bytesMax)
                 .orElseGet(() -> EncodedDecision.refused(why, before));
     }
 
@@ -198,12 +195,8 @@ public record EventDecider<S, C>(
         }
     }
 
-    private EncodedDecision<S> decide(
-            EventSourcedMachine<S, C, ?, ?> inFormat,
-            S state,
-            C command,
-            Entry entry,
-            int version) {
+    private EncodedDecision<S> decide(S state, C command, Entry entry, int version) {
+
         Context context = context(entry.id(), entry.stampMillis(), version, entry.metadata());
         long begun = metrics.deciding();
         try {
@@ -212,7 +205,7 @@ public record EventDecider<S, C>(
                             entry.metadata(),
                             command,
                             () ->
-                                    inFormat.decide(
+                                    machine.decide(
                                             state, context, command, shared.decisions().guard()));
         } catch (StateUnavailable e) {
             throw e;
@@ -240,13 +233,11 @@ public record EventDecider<S, C>(
         try {
             return limited(
                     state,
-                    machine.in(format)
-                            .onTimer(
-                                    state,
-                                    context(id, stampMillis, version, Metadata.NONE),
-                                    key,
-                                    shared.decisions().guard()),
-                    format);
+                    machine.onTimer(
+                            state,
+                            context(id, stampMillis, version, Metadata.NONE),
+                            key,
+                            shared.decisions().guard()));
         } catch (StateUnavailable e) {
             throw e;
         } catch (AwaitsUpgrade e) {
@@ -265,13 +256,13 @@ public record EventDecider<S, C>(
 
     @Override
     public Growth declaredGrowth(Payload command, int format) {
-        return DeclaredGrowth.of(machine, command, format, errors());
+        return DeclaredGrowth.of(machine, command, errors());
     }
 
     @Override
     public Optional<Integer> otherPartition(Payload command, int format) {
         try {
-            return machine.in(format).otherPartition(command);
+            return machine.otherPartition(command);
         } catch (Throwable e) {
             // The decision fails in the same way, and rejects the command with that error.
             return Optional.empty();
@@ -284,7 +275,7 @@ public record EventDecider<S, C>(
         try {
             Optional<String> named = machine.hooks().addressee(bytes);
             if (named.isPresent()) return named;
-            return Optional.of(machine.key(machine.in(format).codec().decodeCommand(bytes)));
+            return Optional.of(machine.key(machine.codec().decodeCommand(bytes)));
         } catch (Throwable e) {
             // The decision fails in the same way, and reports it.
             return Optional.empty();
@@ -294,7 +285,7 @@ public record EventDecider<S, C>(
     @Override
     public long pairOfHandler(Payload published, Payload command, int format) {
         try {
-            return machine.in(format).pairOfHandler(published, command);
+            return machine.pairOfHandler(published, command);
         } catch (Throwable e) {
             // The decision fails in the same way, and reports it.
             return Sent.NO_PAIR;
@@ -305,8 +296,8 @@ public record EventDecider<S, C>(
     @Override
     public Payload addressed(Payload command, int format) {
         byte[] bytes = command.toByteArray();
-        C decoded = machine.in(format).codec().decodeCommand(bytes);
-        Payload message = Payload.wrap(machine.hooks().addressed(decoded, bytes, format));
+        C decoded = machine.codec().decodeCommand(bytes);
+        Payload message = Payload.wrap(machine.hooks().addressed(decoded, bytes));
         return message.size() <= bytesMax ? message : command;
     }
 
@@ -348,7 +339,7 @@ public record EventDecider<S, C>(
     public Optional<String> unreadable(EncodedDecision<S> decision, int format) {
         if (types.readers().shapes().isEmpty()) return Optional.empty();
         try {
-            return types.of(decision, machine.in(format));
+            return types.of(decision, machine);
         } catch (Throwable e) {
             errors().log("checking the types of a decision", e);
             return Optional.of(
@@ -384,27 +375,8 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public DecidingState<S> upgraded(DecidingState<S> ahead) {
-        try {
-            return ahead.with(this, JsonFormat.upgraded(machine, ahead.state()));
-        } catch (Throwable e) {
-            errors().log(MachineCalls.UPGRADING, e);
-            // The replicas may succeed, and then have another state than this leader.
-            String why =
-                    "the leader failed while "
-                            + MachineCalls.UPGRADING
-                            + " ("
-                            + FailureText.withClass(e)
-                            + "): move the leader, or restart its node";
-            return ahead.with(
-                    (state, command, version, format) -> EncodedDecision.refused(why, state),
-                    ahead.state());
-        }
-    }
-
-    @Override
     public Payload published(Payload event, int format) {
-        return machine.in(format).published(event);
+        return machine.published(event);
     }
 
     @Override

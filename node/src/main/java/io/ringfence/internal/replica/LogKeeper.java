@@ -4,7 +4,6 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.memory.LogBudget;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.memory.SkippedSnapshots;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.SnapshotPace;
 import io.ringfence.protocol.log.SnapshotSkipping;
@@ -80,9 +79,7 @@ final class LogKeeper {
                 .limited(pace.saving(state.log(), limit))
                 .skipping(
                         skipped.within(Math.min(budget.targetBytes(), bytes), heap.isGivingBack())
-                                .withSecondCopy(
-                                        stateInFile
-                                                && Feature.SEGMENTS.isActive(state.log().format()))
+                                .withSecondCopy(stateInFile)
                                 .among(shared.budget().groups()));
     }
 

@@ -5,18 +5,20 @@ import static java.util.Objects.requireNonNull;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
+import io.ringfence.api.EventCodec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.MachineErrors;
+import io.ringfence.internal.legacy.OldFormats;
+import io.ringfence.internal.legacy.OldReplay;
 import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.internal.state.StateStorage.Image;
 import io.ringfence.persistence.ChunkNames;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The user's state machine at one position of the log, together with the client sessions. An
@@ -53,6 +56,7 @@ public final class Machine<S, C, R> {
     private static final String CHANGING = "computing a change; watches have to start again";
 
     private final StateMachine<S, C, R> stateMachine;
+    private final Codec<C, R> codec;
     private final int replyBytesMax;
     private final ChangeHistory<R> changes;
     private final GroupContext shared;
@@ -76,7 +80,10 @@ public final class Machine<S, C, R> {
     /** The active data format. */
     private int format;
 
-    private Replies<C, R> replies;
+    /** Present until the log activates data format 5. */
+    private Optional<OldReplay<S, C, R>> old;
+
+    private Replies<S, C, R> replies;
 
     public Machine(
             StateMachine<S, C, R> stateMachine,
@@ -86,33 +93,25 @@ public final class Machine<S, C, R> {
         this.shared = shared;
         this.calls = new MachineCalls(shared.errors());
         this.stateMachine = stateMachine;
+        this.codec = MachineFormats.ofReplica(stateMachine.codec());
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
         this.state = shared.storage().empty(stateMachine);
         this.queries = new MachineQueries<>(this, shared.storage().readAhead(stateMachine));
-        useFormat(JsonFormat.FIRST, TypeShape.NONE);
+        useFormat(OldFormats.FIRST, TypeShape.NONE);
     }
 
     private void useFormat(int format, TypeShape shape) {
         this.format = format;
-        Codec<C, R> codec = MachineFormats.in(format, stateMachine.codec());
+        old = OldReplay.of(stateMachine, format);
+        appliedDigest.use(old.flatMap(OldReplay::hash));
         replies =
                 new Replies<>(
-                        codec,
-                        format,
-                        replyBytesMax,
-                        errors(),
-                        types().commonReplies(codec, shape));
-        changes.use(format, codec);
+                        codec, replyBytesMax, errors(), types().commonReplies(codec, shape), old);
     }
 
-    int format() {
-        return format;
-    }
-
-    /** The codec in the active data format. */
     Codec<C, R> codec() {
-        return replies.codec();
+        return codec;
     }
 
     private MachineErrors errors() {
@@ -214,7 +213,7 @@ public final class Machine<S, C, R> {
 
     /** The codec of snapshots in that data format. Thread-safe. */
     SnapshotCodec<S> snapshots(int format) {
-        return JsonFormat.in(format, stateMachine.snapshots());
+        return OldFormats.snapshots(format, stateMachine.snapshots());
     }
 
     /** The function reads the snapshot on any thread, and blocks. */
@@ -240,8 +239,7 @@ public final class Machine<S, C, R> {
      * @throws RuntimeException if the query cannot be decoded or watched
      */
     public PendingWatch startWatch(WatchFormat.ChangesWatch watch) {
-        // Watches use the first instance, whose format is stale after a restart or a restore.
-        Codec<C, R> codec = MachineFormats.in(changes.format(), stateMachine.codec());
+
         C query = codec.decodeCommand(watch.query().toByteArray());
         return new PendingChanges<>(
                 changes,
@@ -278,7 +276,7 @@ public final class Machine<S, C, R> {
         applied = entry.id();
         stampMillis = entry.stampMillis();
         stepsMillis += entry.stepMillis();
-        appliedDigest.add(entry, format);
+        appliedDigest.add(entry);
         return reply;
     }
 
@@ -298,12 +296,7 @@ public final class Machine<S, C, R> {
         }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
-            if (c.activates(Feature.SEGMENTS, format)) state = shared.storage().merged(state);
-            if (c.reorders()) state = calls.upgrade(stateMachine, state);
-            if (!Feature.BARE_EVENTS.isActive(format)
-                    && stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine) {
-                effects = effects.mapEvents(machine.in(c.format())::published);
-            }
+            if (old.isPresent()) convert(old.get(), c);
             version = c.version();
             useFormat(c.format(), c.shape());
             return Optional.empty();
@@ -314,6 +307,16 @@ public final class Machine<S, C, R> {
                 command.session()
                         .map(session -> once(entry, command.payload(), session))
                         .orElseGet(() -> execute(entry, command.payload()).commit()));
+    }
+
+    /** Converts what an old data format has left to the format of that activation. */
+    private void convert(OldReplay<S, C, R> replay, Content.VersionRaised raised) {
+        if (raised.reorders()) state = calls.reorder(replay, state);
+        if (OldFormats.include(raised.format())) return;
+        state = shared.storage().merged(state);
+        if (stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine) {
+            effects = effects.mapEvents(machine::published);
+        }
     }
 
     /** Applies a leader's decision, unless its session rejects it or marks it as a duplicate. */
@@ -340,16 +343,17 @@ public final class Machine<S, C, R> {
             throw CannotApply.ofEvents();
         }
         if (!decided.events().isEmpty()) {
-            change(entry, decided.events(), machine.in(format), computed);
+            change(entry, decided.events(), machine, computed);
         }
+        UnaryOperator<Payload> published =
+                old.isPresent() ? UnaryOperator.identity() : machine::published;
         effects =
                 computed.isPresent()
                         ? computed.get().effects()
                         : effects.after(
                                 entry.id(),
                                 entry.stampMillis(),
-                                decided.effects()
-                                        .published(decided.events(), machine.in(format)::published),
+                                decided.effects().published(decided.events(), published),
                                 decided.effects(),
                                 decided.metadata());
     }
@@ -361,7 +365,8 @@ public final class Machine<S, C, R> {
             Optional<DecidingState<?>> computed) {
         Context context = context(entry);
         S before = state;
-        List<E> events = calls.decode(machine, entry, encoded);
+        EventCodec<E> reader = old.isPresent() ? old.get().events(machine) : machine.events();
+        List<E> events = calls.decode(reader, entry, encoded);
         S after =
                 computed.map(this::own)
                         .filter(shared.storage()::isReadable)
@@ -456,7 +461,8 @@ public final class Machine<S, C, R> {
     @SuppressWarnings("unchecked") // the leader on this node decodes with the same codec
     private C read(Entry entry, Payload payload) {
         Object read = entry.takeDecoded();
-        return read == null ? codec().decodeCommand(payload.toByteArray()) : (C) read;
+        if (read != null) return (C) read;
+        return old.map(OldReplay::commands).orElse(codec).decodeCommand(payload.toByteArray());
     }
 
     private Execution<R> execute(Entry entry, C command) {
@@ -467,9 +473,7 @@ public final class Machine<S, C, R> {
             after =
                     requireNonNull(
                             stateMachine.apply(before, context, command), "apply returned null");
-            // Earlier builds accept a null state, and the entries that they applied keep their
-            // result.
-            if (Feature.FAILURE_TEXTS.isActive(format)) {
+            if (old.filter(OldReplay::acceptsNullState).isEmpty()) {
                 requireNonNull(after.state(), "apply returned a null state");
             }
         } catch (Throwable e) {
@@ -498,7 +502,7 @@ public final class Machine<S, C, R> {
         return state;
     }
 
-    Replies<C, R> replies() {
+    Replies<S, C, R> replies() {
         return replies;
     }
 

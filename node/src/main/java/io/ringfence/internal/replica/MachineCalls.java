@@ -1,11 +1,12 @@
 package io.ringfence.internal.replica;
 
-import io.ringfence.api.StateMachine;
+import io.ringfence.api.EventCodec;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.internal.context.MachineErrors;
+import io.ringfence.internal.legacy.OldReplay;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Entry;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,7 +14,7 @@ import java.util.List;
  * logged, and the replica halts with {@link CannotApply}.
  */
 final class MachineCalls {
-    static final String UPGRADING = "converting the state to the new data format";
+    private static final String UPGRADING = "converting the state to the new data format";
 
     private final MachineErrors errors;
 
@@ -21,9 +22,9 @@ final class MachineCalls {
         this.errors = errors;
     }
 
-    <S> S upgrade(StateMachine<S, ?, ?> machine, S state) {
+    <S> S reorder(OldReplay<S, ?, ?> replay, S state) {
         try {
-            return JsonFormat.upgraded(machine, state);
+            return replay.reordered(state);
         } catch (Throwable e) {
             errors.log(UPGRADING, e);
             throw CannotApply.ofJvm(UPGRADING, e);
@@ -31,10 +32,13 @@ final class MachineCalls {
     }
 
     @SuppressWarnings("unchecked") // the leader on this node decodes with the same codec
-    <E> List<E> decode(EventSourcedMachine<?, ?, E, ?> machine, Entry entry, List<Payload> events) {
+    <E> List<E> decode(EventCodec<E> codec, Entry entry, List<Payload> events) {
         Object read = entry.takeDecoded();
+        if (read != null) return (List<E>) read;
         try {
-            return read == null ? machine.decode(events) : (List<E>) read;
+            List<E> decoded = new ArrayList<>();
+            for (Payload event : events) decoded.add(codec.decode(event.toByteArray()));
+            return decoded;
         } catch (Throwable e) {
             errors.log("decoding an event", e);
             throw CannotApply.unreadable("an event", e);

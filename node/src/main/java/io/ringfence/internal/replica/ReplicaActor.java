@@ -196,7 +196,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     @Override
     public EventAdapter<Event, ?> eventAdapter() {
-        return new Compression(() -> written.log().format());
+        return new Compression();
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.ringfence.internal.replica;
 import io.ringfence.internal.memory.DiskUse;
 import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.HeapReading;
@@ -39,9 +38,9 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
         long writing = Math.max(writtenBytes, bytes(received));
         long stateBytes = bytes(state.snapshot());
         long previousBytes = bytes(state.snapshots().before());
-        int copies = files.isPresent() ? 2 : 1;
+        int copies = 1;
         long replacedBytes = stateBytes;
-        if (files.isPresent() && isSegmented(state)) {
+        if (files.isPresent()) {
             copies = disk.hasDatabase() && hasFewVoters(state) ? 2 : 1;
             replacedBytes = copies * Math.min(stateBytes, REPLACED_BYTES_MAX);
             previousBytes =
@@ -73,11 +72,7 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
     boolean needsRoom(ReplicaState state, Snapshot taken, long writtenBytes) {
         long replacedBytes = bytes(state.snapshot()) - taken.bytes() + writtenBytes;
         long bytesMax = Math.min(REPLACED_BYTES_MAX, taken.bytes() + FREED_BYTES_MIN);
-        return isFull() || (files.isPresent() && replacedBytes > bytesMax && isSegmented(state));
-    }
-
-    private static boolean isSegmented(ReplicaState state) {
-        return Feature.SEGMENTS.isActive(state.log().format());
+        return isFull() || (files.isPresent() && replacedBytes > bytesMax);
     }
 
     /** Whether the other voters would be no quorum, and so could not rebuild this replica. */

@@ -8,10 +8,10 @@ import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.MachineErrors;
+import io.ringfence.internal.legacy.OldReplay;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.session.Remembered;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,17 +20,17 @@ import java.util.function.Function;
  * Turns the replies and exceptions of a state machine into outcomes for clients, and into what
  * sessions remember.
  *
- * @param codec in the active data format
  * @param bytesMax of one reply
  * @param common encodes a reply for a session, if the codec would do that differently in another
  *     release
+ * @param old present while entries of an old data format are replayed
  */
-record Replies<C, R>(
+record Replies<S, C, R>(
         Codec<C, R> codec,
-        int format,
         int bytesMax,
         MachineErrors errors,
-        Optional<Function<R, byte[]>> common) {
+        Optional<Function<R, byte[]>> common,
+        Optional<OldReplay<S, C, R>> old) {
     private static final String ENCODING = "encoding a reply";
     private static final String NO_BYTES = "applied, but its reply has no bytes: ";
     private static final String NULL_BYTES = "encodeReply returned null";
@@ -51,7 +51,9 @@ record Replies<C, R>(
     Kept toRemember(Reply<R> reply, int version) {
         if (reply.thrown().isPresent()) {
             Throwable thrown = reply.thrown().get();
-            Remembered what = new Remembered.Failed(ExceptionText.forSession(thrown, format));
+            Remembered what =
+                    new Remembered.Failed(
+                            oldText(thrown).orElseGet(() -> ExceptionText.forSession(thrown)));
             return new Kept(what, Optional.of(failed(FailureText.of(thrown))));
         }
         try {
@@ -59,22 +61,27 @@ record Replies<C, R>(
                 Payload bytes = Payload.wrap(common.get().apply(reply.result()));
                 return new Kept(new Remembered.Kept(reply.entry(), bytes), Optional.empty());
             }
-            byte[] encoded =
-                    codec instanceof JsonCommands<C, R> json
-                            ? json.remembered(reply.result(), version)
-                            : requireNonNull(
-                                    codec.encodeReply(reply.result(), version), NULL_BYTES);
+            byte[] encoded = requireNonNull(remembered(reply.result(), version), NULL_BYTES);
             Remembered what = new Remembered.Kept(reply.entry(), Payload.wrap(encoded));
             return new Kept(what, Optional.of(outcome(what)));
         } catch (Throwable e) {
             Outcome<Payload> first = withoutBytes(e);
             if (CannotApply.dependsOnJvm(e)) throw CannotApply.ofJvm(ENCODING, e);
             // A codec's message may show a value in an order that differs between JVMs.
-            boolean asReleased =
-                    !Feature.FAILURE_TEXTS.isActive(format) && e instanceof RuntimeException;
-            String why = asReleased ? ExceptionText.deterministic(e) : e.getClass().getName();
+            String why = oldText(e).orElse(e.getClass().getName());
             return new Kept(new Remembered.Lost(NO_BYTES + why), Optional.of(first));
         }
+    }
+
+    private byte[] remembered(R result, int version) {
+        if (old.isPresent()) return old.get().remembered(result, version);
+        return codec instanceof JsonCommands<C, R> json
+                ? json.remembered(result)
+                : codec.encodeReply(result, version);
+    }
+
+    private Optional<String> oldText(Throwable thrown) {
+        return old.flatMap(replay -> replay.failure(thrown));
     }
 
     Outcome<Payload> outcome(Remembered what) {

@@ -6,8 +6,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Backlogs;
-import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.legacy.OldFormats;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -174,7 +174,7 @@ final class Snapshots {
         ActorRef<ReplicaMessage> self = context.getSelf();
         chunks.checkAndDecode(
                 snapshot,
-                JsonFormat.in(
+                OldFormats.snapshots(
                         at.format(), shared.types().withDefaults(machine.snapshots(), at.shape())),
                 cause -> self.tell(new ReplicaMessage.Undecodable(snapshot.id(), cause)));
     }

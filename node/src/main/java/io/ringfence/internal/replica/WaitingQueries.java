@@ -54,13 +54,13 @@ final class WaitingQueries {
         ReadAhead<?> reads = machine.queries().reads();
         if (!reads.needsBatch(waiting.size())) return;
         Stream<Payload> queries = waiting.stream().map(RunQuery::query);
-        reads.load(machine.state(), Stream.empty(), queries, machine.format(), onLoaded);
+        reads.load(machine.state(), Stream.empty(), queries, onLoaded);
     }
 
     private boolean tryAnswer(RunQuery query, Machine<?, ?, ?> machine) {
         try {
             ReadAhead<?> reads = machine.queries().reads();
-            if (!reads.isLoaded(machine.state(), query.query(), machine.format())) return false;
+            if (!reads.isLoaded(machine.state(), query.query())) return false;
             answer.accept(query);
         } catch (StateUnavailable e) {
             LeaderReservations.respond(query, MachineQueries.unavailable(e));

@@ -64,9 +64,9 @@ public record WaitingValues(
         }
         var bound =
                 (EventSourcedMachine<?, ?, ?, ?>) types.withDefaults(machine, state.log().shape());
-        var reader = bound.in(state.log().format());
+
         return effects.outboxes().keySet().stream()
-                .flatMap(name -> unreadable(reader, group, name, effects.outbox(name)).stream())
+                .flatMap(name -> unreadable(bound, group, name, effects.outbox(name)).stream())
                 .findFirst();
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 public interface ReadAhead<C> {
     /** Throws {@code StateUnavailable} if the read has failed. */
-    default boolean isLoaded(Object state, Payload request, int format) {
+    default boolean isLoaded(Object state, Payload request) {
         return true;
     }
 
@@ -33,13 +33,12 @@ public interface ReadAhead<C> {
     }
 
     /** See {@code DecidingState.Decider.timersOf}. */
-    default List<ScheduledTimer> timersOf(
-            Object state, Payload request, int format, PendingEffects heap) {
+    default List<ScheduledTimer> timersOf(Object state, Payload request, PendingEffects heap) {
         return List.of();
     }
 
     /** The key of a waiting request, which is decoded only once. Empty if it is unknown. */
-    default Optional<String> keyOf(Payload request, int format) {
+    default Optional<String> keyOf(Payload request) {
         return Optional.empty();
     }
 
@@ -58,6 +57,5 @@ public interface ReadAhead<C> {
             Object state,
             Stream<ScheduledTimer> timers,
             Stream<Payload> requests,
-            int format,
             Runnable onLoaded) {}
 }

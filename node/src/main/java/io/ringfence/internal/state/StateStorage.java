@@ -69,7 +69,7 @@ public interface StateStorage {
         return true;
     }
 
-    /** The state after data format 5 was activated, and after a purge. */
+    /** The state after a purge, and after its conversion from an old data format. */
     default <S> S merged(S state) {
         return state;
     }

@@ -11,16 +11,20 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,28 +148,30 @@ class EntityMachineTest {
                                 .schedule("t#", LATER)
                                 .persistAll(List.of("x", "y"), 7));
 
+        String time = "\0\0\0\0\0\0\23\210";
         assertThat(decided.events())
-                .extracting(Payload::utf8)
+                .extracting(event -> new String(event.toByteArray(), StandardCharsets.ISO_8859_1))
                 .containsExactly(
-                        "\1N\7notes/a\3\"x\"\0", "\1P\7notes/a\3\"y\"\15\11[\"x\",\"y\"]\2t#");
+                        "\1N\7notes/a\3\"x\"\0",
+                        "\1P\7notes/a\3\"y\"\26\11[\"x\",\"y\"]\13\377"
+                                + time
+                                + "t#\21\4\0\0\0\0\13A"
+                                + time
+                                + "t#");
         assertThat(decided.reply().utf8()).isEqualTo("{\"notes\":7}");
-        assertThat(decided.effects().scheduled())
+        assertThat(entities.timers().window().timers())
                 .containsExactly(new ScheduledTimer("notes/a#t%23", 5_000));
         assertThat(decided.effects().sent())
                 .containsExactly(
-                        Sent.to(0, Payload.utf8("{\"pings\":{\"key\":\"b\"}}"))
+                        Sent.to(0, Payload.utf8("\1M\7pings/b\25{\"pings\":{\"key\":\"b\"}}"))
                                 .withPair(Partition.pair("notes/a", "pings/b")));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "a/b#c", "%23", "#", "Zoë 😀"})
     void aTimerReturnsToItsEntityWithItsName(String text) {
-        String timer =
-                decide(text, Decision.schedule(text, LATER).reply(0))
-                        .effects()
-                        .scheduled()
-                        .get(0)
-                        .key();
+        decide(text, Decision.schedule(text, LATER).reply(0));
+        String timer = entities.timers().window().next().key();
         replicate(machine.onTimer(entities, NOW, timer, machine.guard(false)));
 
         assertThat(state("notes/" + text)).isEqualTo(List.of(text, text));
@@ -179,12 +185,26 @@ class EntityMachineTest {
         var decided = decide("a", notes.delete().send(new Ping("a")).persist("last", 0));
 
         assertThat(entities.get("notes/a")).isNull();
-        assertThat(decided.effects().cancelled()).containsExactly("notes/a#t", "notes/a#u");
+        assertThat(entities.timers().window().timers())
+                .extracting(ScheduledTimer::key)
+                .containsExactly("notes/ab#t");
         assertThat(decided.effects().sent()).hasSize(1);
         assertThat(decide("a", notes.delete().reply(0)).events()).isEmpty();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> decide("ab", notes.delete().schedule("t", LATER).reply(0)))
                 .withMessageContaining("cannot schedule");
+    }
+
+    @Test
+    void aDeletionCancelsTheTimersInTheHeap() {
+        Map<String, Long> timers = Map.of("t", StoredEntity.IN_HEAP, "u", StoredEntity.IN_HEAP);
+        entities =
+                entities.with(
+                        "notes/a",
+                        new StoredEntity(Frames.bytes("[]"), new TreeMap<>(timers)).value());
+
+        assertThat(decide("a", notes.delete().reply(0)).effects().cancelled())
+                .containsExactly("notes/a#t", "notes/a#u");
     }
 
     @Test

@@ -213,13 +213,12 @@ class EvolvingKindsTest {
     }
 
     @Test
-    void aMessageNamesItsReceiverFromDataFormat5On() {
+    void aMessageNamesItsReceiver() {
         EntityMachine later = sealed.machine();
         Object refill = new Command.Refill(0);
         byte[] command = later.codec().encodeCommand(refill);
-        byte[] message = later.addressed(refill, command, 5);
+        byte[] message = later.addressed(refill, command);
 
-        assertThat(later.addressed(refill, command, 4)).isEqualTo(command);
         assertThat(Frames.text(message)).isEqualTo("\1M\11stock/tea\27{\"stock\":{\"Refill\":{}}}");
         assertThat(later.codec().decodeCommand(message)).isEqualTo(refill);
         assertThat(first.machine().addressee(message)).contains("stock/tea");

@@ -2,6 +2,8 @@ package io.ringfence.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.Counter;
+import io.ringfence.internal.legacy.OldReplay;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
@@ -18,9 +20,9 @@ class AppliedDigestTest {
         return Entry.of(EntryId.of(1, index), 1_000, new Content.Command(Payload.wrap(command)));
     }
 
-    private static Digest digest(int format, Entry... entries) {
+    private static Digest digest(Entry... entries) {
         AppliedDigest digest = new AppliedDigest();
-        for (Entry each : entries) digest.add(each, format);
+        for (Entry each : entries) digest.add(each);
         return digest.digest();
     }
 
@@ -29,11 +31,11 @@ class AppliedDigestTest {
     @ValueSource(ints = {100, 1_000})
     void eachChangedBitChangesAllLaterDigests(int bytes) {
         Entry later = entry(2, new byte[1]);
-        Set<Digest> digests = new HashSet<>(Set.of(digest(3, entry(1, new byte[bytes]), later)));
+        Set<Digest> digests = new HashSet<>(Set.of(digest(entry(1, new byte[bytes]), later)));
         for (int bit = 0; bit < 8 * bytes; bit++) {
             byte[] changed = new byte[bytes];
             changed[bit / 8] = (byte) (1 << (bit % 8));
-            digests.add(digest(3, entry(1, changed), later));
+            digests.add(digest(entry(1, changed), later));
         }
         assertThat(digests).hasSize(8 * bytes + 1);
     }
@@ -43,15 +45,17 @@ class AppliedDigestTest {
         Entry first = entry(1, new byte[] {1});
         Entry second = entry(2, new byte[] {2});
         AppliedDigest running = new AppliedDigest();
-        running.add(first, 2);
+        running.use(OldReplay.of(new Counter(), 2).flatMap(OldReplay::hash));
+        running.add(first);
         AppliedDigest restored = new AppliedDigest();
         restored.resumeFrom(running.digest());
         assertThat(running.digest().toByteArray()).as("SHA-256, as in earlier builds").hasSize(32);
 
-        running.add(second, 3);
-        restored.add(second, 3);
+        running.use(OldReplay.of(new Counter(), 3).flatMap(OldReplay::hash));
+        running.add(second);
+        restored.add(second);
 
-        assertThat(restored.digest()).isEqualTo(running.digest()).isNotEqualTo(digest(3, second));
+        assertThat(restored.digest()).isEqualTo(running.digest()).isNotEqualTo(digest(second));
         assertThat(running.digest().toByteArray()).hasSize(8);
     }
 }

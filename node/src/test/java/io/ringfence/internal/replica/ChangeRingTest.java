@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class ChangeRingTest {
-    private static Codec<String, String> codec(String prefix) {
+    private static Codec<String, String> codec() {
         return new Codec<>() {
             @Override
             public byte[] encodeCommand(String command) {
@@ -27,17 +27,17 @@ class ChangeRingTest {
 
             @Override
             public byte[] encodeReply(String reply) {
-                return (prefix + reply).getBytes(StandardCharsets.UTF_8);
+                return reply.getBytes(StandardCharsets.UTF_8);
             }
 
             @Override
             public String decodeReply(byte[] bytes) {
-                return new String(bytes, StandardCharsets.UTF_8).substring(prefix.length());
+                return new String(bytes, StandardCharsets.UTF_8);
             }
         };
     }
 
-    private Codec<String, String> codec = codec("");
+    private final Codec<String, String> codec = codec();
     private final ChangeRing<String> ring = new ChangeRing<>(codec);
 
     private Change<String> add(long index, String what) {
@@ -75,15 +75,5 @@ class ChangeRingTest {
         assertThat(Garbage.isCollected(small)).as("the small change is collected").isTrue();
         assertThat(Garbage.isCollected(large)).as("the large change is collected").isTrue();
         assertThat(ring.get(0).change().what()).isEqualTo("small");
-    }
-
-    @Test
-    void aChangeIsDecodedByTheCodecThatEncodedIt() {
-        add(1, "first");
-        codec = codec("v2:");
-        ring.use(codec);
-        add(2, "second");
-        assertThat(ring.get(0).change().what()).isEqualTo("first");
-        assertThat(ring.get(1).change().what()).isEqualTo("second");
     }
 }

@@ -29,8 +29,6 @@ import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
-import io.ringfence.protocol.log.SpeculativeState;
-import io.ringfence.protocol.session.DecidingState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -97,16 +95,14 @@ class EntityDecisionsTest {
 
     @Test
     void theEventsThatWaitFromAnEarlierDataFormatLoseTheirStatesAtItsActivation() {
-        var driver = new MachineDriver<>(shop, Feature.SHAPES.format());
+        var driver = new MachineDriver<>(shop, 4);
         Payload move = encoded(new Shop.Order.Move("1", Shop.Order.Status.FILLED));
-        driver.apply(
-                MachineDriver.replicated(driver.decide(driver.next(new Content.Command(move)))));
+        EncodedDecision<EntityMap> moved =
+                decider.decide(shop.empty(), Entry.of(AT, 0, new Content.Command(move)), 1, FORMAT);
+        driver.apply(driver.next(Content.Decided.of(moved.events(), moved.effects())));
         PendingEffects before = driver.machine().content().effects();
-        SpeculativeState leader =
-                driver.machine()
-                        .speculativeState(1_000, GroupMetrics.none().replica())
-                        .orElseThrow();
-        Entry activation = driver.next(new Content.VersionRaised(1, Feature.BARE_EVENTS.format()));
+
+        Entry activation = driver.next(new Content.VersionRaised(1, FORMAT));
 
         driver.machine().apply(activation);
 
@@ -116,7 +112,6 @@ class EntityDecisionsTest {
         assertThat(after.outbox("orders").oldest().orElseThrow().event().utf8())
                 .contains("order/1", "Moved")
                 .doesNotContain("status");
-        assertThat(((DecidingState<?>) leader.after(activation)).effects()).isEqualTo(after);
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.lang.reflect.ParameterizedType;
@@ -180,7 +179,7 @@ class EntryFieldsTest {
 
     private static Digest digest(Content content) {
         AppliedDigest digest = new AppliedDigest();
-        digest.add(Entry.of(ID, 9, content), Feature.HIGHEST_FORMAT);
+        digest.add(Entry.of(ID, 9, content));
         return digest.digest();
     }
 

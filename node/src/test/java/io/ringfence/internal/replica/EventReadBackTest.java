@@ -1,9 +1,8 @@
 package io.ringfence.internal.replica;
 
-import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.failure;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
-import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
+import static io.ringfence.protocol.format.Feature.HIGHEST_FORMAT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -76,9 +75,9 @@ class EventReadBackTest {
     }
 
     /** The state of the leader's node, which must be that of the other nodes too. */
-    private static List<String> agreed(Line line, int format) {
-        var leader = new MachineDriver<>(line, format);
-        var follower = new MachineDriver<>(line, format);
+    private static List<String> agreed(Line line) {
+        var leader = new MachineDriver<>(line, HIGHEST_FORMAT);
+        var follower = new MachineDriver<>(line, HIGHEST_FORMAT);
         Entry entry = leader.decide(leader.command("\"zoe al\""));
         assertThat(leader.apply(entry)).isInstanceOf(Outcome.Done.class);
         follower.apply(replicated(entry));
@@ -86,30 +85,30 @@ class EventReadBackTest {
         return leader.state().names();
     }
 
-    private static String rejected(Line line, int format) {
-        var leader = new MachineDriver<>(line, format);
+    private static String rejected(Line line) {
+        var leader = new MachineDriver<>(line, HIGHEST_FORMAT);
         Entry entry = leader.decide(leader.command("\"zoe al\""));
         assertThat(((Content.Decided) entry.content()).events()).isEmpty();
         return failure(leader.apply(entry));
     }
 
     @Test
-    void inTheFirstFormatEveryReplicaAppliesTheSortedMap() {
-        assertThat(agreed(new Line(), FIRST)).containsExactly("al", "zoe");
+    void everyReplicaAppliesTheMapInItsOrder() {
+        assertThat(agreed(new Line())).containsExactly("zoe", "al");
     }
 
     @Test
     void anEventThatComesBackChangedIsRejectedWithTheDifference() {
         Line line = withCodec(names -> names.replace("zoe", "zoey"));
-        assertThat(rejected(line, FIRST)).contains("Joined", "seats", "zoe");
-        assertThat(rejected(line, ORDERED_JSON.format())).contains("Joined", "seats", "zoey");
+
+        assertThat(rejected(line)).contains("Joined", "seats", "zoey");
     }
 
     @Test
-    void anotherOrderIsADifferenceOnlyInTheCurrentFormat() {
+    void anotherOrderIsADifference() {
         Line line = withCodec(names -> "al zoe");
-        assertThat(agreed(line, FIRST)).containsExactly("al", "zoe");
-        assertThat(rejected(line, ORDERED_JSON.format())).contains("seats");
+
+        assertThat(rejected(line)).contains("seats");
     }
 
     @Test
@@ -119,6 +118,6 @@ class EventReadBackTest {
                         names -> {
                             throw new IllegalArgumentException("too many names");
                         });
-        assertThat(rejected(line, ORDERED_JSON.format())).contains("Joined", "too many names");
+        assertThat(rejected(line)).contains("Joined", "too many names");
     }
 }

@@ -1,9 +1,9 @@
 package io.ringfence.internal.replica;
 
-import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
+import static io.ringfence.internal.legacy.OldFormats.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.failure;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
-import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
+import static io.ringfence.protocol.format.Feature.HIGHEST_FORMAT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -20,7 +20,6 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -47,9 +46,9 @@ class MachineFailuresTest {
 
     private final Faults faults = new Faults();
     private final MachineDriver<Long, String, Long> commands =
-            new MachineDriver<>(faults.commands(), ORDERED_JSON.format());
+            new MachineDriver<>(faults.commands(), HIGHEST_FORMAT);
     private final MachineDriver<Long, String, Long> events =
-            new MachineDriver<>(faults.events(), ORDERED_JSON.format());
+            new MachineDriver<>(faults.events(), HIGHEST_FORMAT);
 
     private static Stream<Named<Throwable>> named(Stream<Throwable> thrown) {
         return thrown.map(each -> Named.of(each.getClass().getSimpleName(), each));
@@ -172,7 +171,7 @@ class MachineFailuresTest {
     @Test
     void aLargerStackAppliesTheEntryAtWhichASmallerOneHalts() throws Exception {
         Counter deep = new Counter(false, UnaryOperator.identity(), MachineFailuresTest::depth);
-        MachineDriver<Long, String, Long> group = new MachineDriver<>(deep, ORDERED_JSON.format());
+        MachineDriver<Long, String, Long> group = new MachineDriver<>(deep, HIGHEST_FORMAT);
         Entry entry = group.inSession(1, "500000");
         assertThat(withStack(1L << 20, () -> halt(group, entry))).contains("StackOverflowError");
         assertThat(withStack(256L << 20, () -> group.apply(entry)))
@@ -191,14 +190,8 @@ class MachineFailuresTest {
 
     @Test
     void aReplicaHaltsAtADataFormatThatItDoesNotKnow() {
-        assertThat(
-                        halt(
-                                commands,
-                                commands.next(
-                                        new Content.VersionRaised(1, Feature.HIGHEST_FORMAT + 1))))
-                .contains(
-                        "data format " + (Feature.HIGHEST_FORMAT + 1),
-                        "later release of Ringfence");
+        assertThat(halt(commands, commands.next(new Content.VersionRaised(1, HIGHEST_FORMAT + 1))))
+                .contains("data format " + (HIGHEST_FORMAT + 1), "later release of Ringfence");
     }
 
     @ParameterizedTest

@@ -15,7 +15,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
-import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -72,7 +72,7 @@ class MachineStepsTest {
 
     private Machine<Count, String, String> machine =
             Machines.of(new EventSourcedMachine<>(new Times()), BYTES_MAX);
-    private SpeculativeState leader = speculativeState();
+    private SpeculativeState leader;
     private Log log = Log.EMPTY;
     private long nowMillis = 1_000;
     private EntryId session;
@@ -84,7 +84,10 @@ class MachineStepsTest {
 
     @BeforeEach
     void openASession() {
-        append(new Content.VersionRaised(1, SteadyTime.FORMAT));
+        Entry activation = next(new Content.VersionRaised(1, Feature.HIGHEST_FORMAT));
+        log = log.append(List.of(activation));
+        machine.apply(activation);
+        leader = speculativeState();
         append(new Content.OpenSession(ONE_SESSION, true));
         session = log.lastId();
     }
@@ -114,7 +117,7 @@ class MachineStepsTest {
     private Outcome<Payload> submit(String command) {
         Optional<InSession> numbered = Optional.of(new InSession(session, ++sequence, sequence));
         Entry entry = next(new Content.Command(json(command), numbered));
-        return append(leader.decide(entry, 1, SteadyTime.FORMAT)).orElseThrow();
+        return append(leader.decide(entry, 1, Feature.HIGHEST_FORMAT)).orElseThrow();
     }
 
     private static Payload json(String text) {

@@ -12,7 +12,7 @@ import io.ringfence.api.JsonCodec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.api.internal.FailureText;
 import io.ringfence.internal.metrics.LeaderMetrics;
 import io.ringfence.machines.LeaseCommand.Renew;
 import io.ringfence.machines.WriterLease;
@@ -265,8 +265,8 @@ class MachineTest {
     @Test
     @DisplayName("C1 the text for an exception from the JVM itself is equal on every replica")
     void jvmSpecificMessagesAreLeftOut() {
-        assertThat(ExceptionText.deterministic(new NullPointerException("because x is null")))
+        assertThat(FailureText.deterministic(new NullPointerException("because x is null")))
                 .isEqualTo("java.lang.NullPointerException");
-        assertThat(ExceptionText.deterministic(new IllegalStateException("no"))).isEqualTo("no");
+        assertThat(FailureText.deterministic(new IllegalStateException("no"))).isEqualTo("no");
     }
 }

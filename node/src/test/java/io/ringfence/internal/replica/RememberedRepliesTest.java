@@ -16,6 +16,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.util.List;
@@ -72,7 +73,7 @@ class RememberedRepliesTest {
                         new ChangeHistory<>(release.codec(), 1_000, () -> 0),
                         Contexts.of(release));
         TypeShape shape = MachineFormats.types(active).shape();
-        machine.apply(entry(1, new Content.VersionRaised(1, TypeShape.FORMAT, false, shape)));
+        machine.apply(entry(1, new Content.VersionRaised(1, Feature.HIGHEST_FORMAT, false, shape)));
         machine.apply(
                 entry(2, new Content.OpenSession(new SessionLimits(100, 1, 10, 1_000), false)));
         return machine;

@@ -1,7 +1,6 @@
 package io.ringfence.persistence.codec;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
@@ -29,6 +28,8 @@ public final class FormatVersion {
 
     private static final int OF_STEPS = 6;
     private static final int OF_SHAPES = 7;
+
+    private static final int FIRST_FORMAT_WITH_SHAPES = 4;
 
     private FormatVersion() {}
 
@@ -68,7 +69,7 @@ public final class FormatVersion {
     }
 
     private static int of(LogPosition position) {
-        if (Feature.SHAPES.isActive(position.format())) return OF_SHAPES;
+        if (position.format() >= FIRST_FORMAT_WITH_SHAPES) return OF_SHAPES;
         if (position.stepsMillis() > 0) return OF_STEPS;
         if (position.format() > 0) return OF_DATA_FORMAT;
         return position.version() > 0

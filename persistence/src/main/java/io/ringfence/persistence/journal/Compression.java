@@ -3,16 +3,11 @@ package io.ringfence.persistence.journal;
 import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.EventSeq;
 import io.ringfence.persistence.codec.CompressedEntries;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.replica.Event;
 import java.nio.ByteOrder;
-import java.util.function.IntSupplier;
 
-/**
- * Chooses the events that the journal stores compressed. Earlier releases cannot read such rows, so
- * they wait for their data format (ADR 0009).
- */
+/** Chooses the events that the journal stores compressed (ADR 0012). */
 public final class Compression extends EventAdapter<Event, Object> {
     /** A smaller append has few repetitions. */
     private static final int BYTES_MIN = 2 << 10;
@@ -21,16 +16,9 @@ public final class Compression extends EventAdapter<Event, Object> {
     private static final boolean SUPPORTED =
             ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN);
 
-    private final IntSupplier format;
-
-    /** Takes the active data format of the replica's log. */
-    public Compression(IntSupplier format) {
-        this.format = format;
-    }
-
     @Override
     public Object toJournal(Event event) {
-        if (!SUPPORTED || !Feature.COMPRESSION.isActive(format.getAsInt())) return event;
+        if (!SUPPORTED) return event;
         return event instanceof Event.EntriesAppended append && isLarge(append)
                 ? new CompressedEntries(append)
                 : event;

@@ -2,7 +2,6 @@ package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.Codec;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.format.Feature;
 import java.util.Arrays;
 
 /**
@@ -10,12 +9,10 @@ import java.util.Arrays;
  * the codecs of the clients of one group have to be.
  *
  * @param wholeReplies whether replies have all fields of their Kotlin classes (ADR 0073)
- * @param earlierReplies whether sessions remember replies as builds before data format 5 do
  */
-public record JsonCommands<C, R>(
-        JsonType<C> command, JsonType<R> reply, boolean wholeReplies, boolean earlierReplies)
+public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean wholeReplies)
         implements Codec<C, R> {
-    /** Ends a reply that has all fields. Earlier builds ignore it. */
+    /** Ends a reply that has all fields. */
     private static final byte WHOLE = ' ';
 
     /**
@@ -33,55 +30,35 @@ public record JsonCommands<C, R>(
         this(command, reply, false);
     }
 
-    public JsonCommands(JsonType<C> command, JsonType<R> reply, boolean wholeReplies) {
-        this(command, reply, wholeReplies, false);
-    }
-
     @SuppressWarnings("unchecked") // each is kept under its own class
     public static <C, R> JsonCommands<C, R> of(Class<C> commands, Class<R> replies) {
         return new JsonCommands<>(
                 (JsonType<C>) PLAIN.get(commands), (JsonType<R>) PLAIN.get(replies));
     }
 
-    public JsonCommands<C, R> in(int format) {
-        return new JsonCommands<>(
-                command.in(format),
-                reply.in(format),
-                Feature.SHAPES.isActive(format),
-                !Feature.INITIAL_VALUES.isActive(format));
-    }
-
     @Override
     public byte[] encodeCommand(C value) {
-        return written(command.as(MissingFields.Use.COMMAND), value);
+        return command.as(MissingFields.Use.COMMAND).writeChecked(value);
     }
 
-    /** A command in the log has to fail, or not, as it did when it was first applied. */
     @Override
     public C decodeCommand(byte[] bytes) {
-        return command.isFirstFormat() ? command.readAsFirstBuilds(bytes) : command.read(bytes);
+        return command.read(bytes);
     }
 
     @Override
     public byte[] encodeReply(R value) {
-        return encodeReply(value, 1);
-    }
 
-    @Override
-    public byte[] encodeReply(R value, int version) {
-        if (!wholeReplies || !reply.omitsDefaults()) return remembered(value, version);
-        byte[] json = written(reply.as(MissingFields.Use.WHOLE_REPLY), value);
+        if (!wholeReplies || !reply.omitsDefaults()) return remembered(value);
+        byte[] json = reply.as(MissingFields.Use.WHOLE_REPLY).writeChecked(value);
         byte[] marked = Arrays.copyOf(json, json.length + 1);
         marked[json.length] = WHOLE;
         return marked;
     }
 
     /** What a session remembers. Its bytes must not depend on the fields that a release adds. */
-    public byte[] remembered(R value, int version) {
-        JsonType<R> type = reply.forVersion(version);
-        return earlierReplies && !type.isFirstFormat()
-                ? type.writeCheckedDespiteBuilders(value)
-                : written(type, value);
+    public byte[] remembered(R value) {
+        return reply.writeChecked(value);
     }
 
     /** A remembered reply for a client, which does not know the group's defaults. */
@@ -105,10 +82,5 @@ public record JsonCommands<C, R>(
     public R decodeReply(byte[] bytes) {
         return (isWhole(bytes) ? reply.as(MissingFields.Use.WHOLE_REPLY) : reply)
                 .readKnownFields(bytes);
-    }
-
-    /** In the first data format, replicas of earlier builds remember replies without a check. */
-    private static <T> byte[] written(JsonType<T> type, T value) {
-        return type.isFirstFormat() ? type.write(value) : type.writeChecked(value);
     }
 }

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** Which fields the JSON omits, because a missing field is read as the same value. */
 public enum JsonForm {
-    /** Omits nothing. For groups in which some replicas report no state machine version. */
+    /** Omits nothing. */
     WHOLE,
     /** Omits fields that are null, 0 or false. */
     WITHOUT_NULLS,
@@ -13,7 +13,7 @@ public enum JsonForm {
     WITHOUT_EMPTY;
 
     /** Whether a missing field of that type is read as an empty collection or map. */
-    boolean readsMissingAsEmpty(Class<?> type) {
+    public boolean readsMissingAsEmpty(Class<?> type) {
         return this == WITHOUT_EMPTY
                 && (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type));
     }

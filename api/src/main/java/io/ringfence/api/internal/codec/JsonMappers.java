@@ -19,23 +19,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Jackson's mappers for each data format, with the modules of the user. Thread-safe. */
+/** Jackson's mappers, with the modules of the user. Thread-safe. */
 public final class JsonMappers {
     /** Without modules. */
     public static final JsonMappers PLAIN = new JsonMappers(List.of());
 
     private enum Purpose {
-        FIRST,
-        READING_FIRST,
-        CURRENT,
+        PLAIN,
+        CHECKING,
         EXACT
     }
 
-    private record Key(Purpose purpose, JsonForm form, MissingFields missing, boolean checking) {
-        Key(Purpose purpose, JsonForm form, MissingFields missing) {
-            this(purpose, form, missing, false);
-        }
-    }
+    private record Key(
+            Purpose purpose, JsonDialect dialect, JsonForm form, MissingFields missing) {}
 
     private final List<Module> modules;
     private final Map<Key, JsonMapper> built = new ConcurrentHashMap<>();
@@ -45,30 +41,24 @@ public final class JsonMappers {
         this.modules = List.copyOf(modules);
     }
 
-    /** Writes and reads exactly like the builds that support only the first data format. */
-    JsonMapper first(JsonForm form) {
-        return built.computeIfAbsent(
-                new Key(Purpose.FIRST, form, MissingFields.UNSHAPED), this::build);
-    }
-
-    /** Reads everything that the first data format wrote, even what those builds cannot read. */
-    JsonMapper readingFirst(JsonForm form, MissingFields missing) {
-        return built.computeIfAbsent(new Key(Purpose.READING_FIRST, form, missing), this::build);
-    }
-
     JsonMapper current(JsonForm form, MissingFields missing) {
-        return built.computeIfAbsent(new Key(Purpose.CURRENT, form, missing), this::build);
+        return reading(JsonDialect.CURRENT, form, missing);
+    }
+
+    JsonMapper reading(JsonDialect dialect, JsonForm form, MissingFields missing) {
+        return built.computeIfAbsent(new Key(Purpose.PLAIN, dialect, form, missing), this::build);
     }
 
     /** Reads stored data, and checks its {@link Substitutes}. */
-    JsonMapper checking(boolean first, JsonForm form, MissingFields missing) {
-        Purpose purpose = first ? Purpose.READING_FIRST : Purpose.CURRENT;
-        return built.computeIfAbsent(new Key(purpose, form, missing, true), this::build);
+    JsonMapper checking(JsonDialect dialect, JsonForm form, MissingFields missing) {
+        return built.computeIfAbsent(
+                new Key(Purpose.CHECKING, dialect, form, missing), this::build);
     }
 
     /** Reads an operator's JSON. */
     JsonMapper exact(JsonForm form, MissingFields missing) {
-        return built.computeIfAbsent(new Key(Purpose.EXACT, form, missing), this::build);
+        return built.computeIfAbsent(
+                new Key(Purpose.EXACT, JsonDialect.CURRENT, form, missing), this::build);
     }
 
     AbsentValues absentValues(JsonForm form) {
@@ -76,8 +66,8 @@ public final class JsonMappers {
                 form, any -> new AbsentValues(current(form, MissingFields.UNSHAPED), form));
     }
 
-    private JsonMapper build(Key key) {
-        JsonMapper.Builder builder = key.purpose() == Purpose.FIRST ? first(key) : current(key);
+    /** Adds the user's modules, and the settings that every mapper has. */
+    public JsonMapper complete(JsonMapper.Builder builder) {
         // Modules that are added later take precedence.
         return builder.addModules(modules)
                 .visibility(PropertyAccessor.GETTER, Visibility.NONE)
@@ -90,14 +80,7 @@ public final class JsonMappers {
                 .build();
     }
 
-    private static JsonMapper.Builder first(Key key) {
-        return JsonMapper.builder()
-                .annotationIntrospector(new FirstAnnotations(key.form()))
-                .addModule(new FirstCollections())
-                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
-    }
-
-    private JsonMapper.Builder current(Key key) {
+    private JsonMapper build(Key key) {
         KotlinFields kotlin = new KotlinFields(this, key.form(), key.missing());
         JsonMapper mapper = new JsonMapper(unlimited());
         mapper.setSerializerProvider(new DeclaredContents());
@@ -109,13 +92,14 @@ public final class JsonMappers {
                             .setDeserializerModifier(
                                     new ExactValues(() -> current(key.form(), key.missing()))));
         }
-        if (key.checking()) {
+        if (key.purpose() == Purpose.CHECKING) {
             mapper.registerModule(Substitutes.module(this, key.form()));
         }
-        return new JsonMapper.Builder(mapper)
-                .annotationIntrospector(new CurrentAnnotations())
-                .addModule(new JdkValues())
-                .addModule(new ValueModule(kotlin, key.purpose() == Purpose.READING_FIRST));
+        return complete(
+                new JsonMapper.Builder(mapper)
+                        .annotationIntrospector(new CurrentAnnotations())
+                        .addModule(new JdkValues())
+                        .addModule(new ValueModule(kotlin, key.dialect())));
     }
 
     /** Reads whatever it writes: the size of a command is limited before it gets here. */

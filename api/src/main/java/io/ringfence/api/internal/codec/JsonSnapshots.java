@@ -2,9 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.ringfence.api.SnapshotCodec;
-import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.Order;
-import io.ringfence.protocol.format.Feature;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.lang.ref.Reference;
@@ -17,8 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Encodes a state as one JSON text, split into records of 1 MiB; the first data format uses one
- * record. Releases whose states have different fields do not compare their digests.
+ * Encodes a state as one JSON text, split into records of 1 MiB. Releases whose states have
+ * different fields do not compare their digests.
  */
 public final class JsonSnapshots<S> implements SnapshotCodec<S> {
     private final JsonType<S> state;
@@ -37,10 +35,6 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
         return state;
     }
 
-    JsonSnapshots<S> in(int format) {
-        return new JsonSnapshots<>(state.in(format));
-    }
-
     @Override
     public int version() {
         if (shape < 0) shape = state.shape();
@@ -49,17 +43,11 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
 
     @Override
     public Iterator<byte[]> encode(S value) {
-        return encode(value, 1);
-    }
 
-    @Override
-    public Iterator<byte[]> encode(S value, int version) {
-        JsonType<S> type = state.forVersion(version);
-        if (type.isFirstFormat()) return List.of(type.write(value)).iterator();
         return new RecordPipe(
                 out -> {
-                    LargeContainers large = new LargeContainers(value, true, out);
-                    type.write(value, large, large);
+                    LargeContainers large = new LargeContainers(value, out);
+                    state.write(value, large, large);
                     encoded.set(new SoftReference<>(large));
                 });
     }
@@ -68,12 +56,10 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
      * The same records as {@link #encode}, without a thread if the state fits into one record. For
      * the testkit, which encodes small states many thousand times.
      */
-    public Iterator<byte[]> encodeSmall(S value, int version) {
-        JsonType<S> type = state.forVersion(version);
-        if (type.isFirstFormat()) return encode(value, version);
+    public Iterator<byte[]> encodeSmall(S value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        type.write(value, out, null);
-        if (out.size() > RecordPipe.RECORD_BYTES) return encode(value, version);
+        state.write(value, out, null);
+        if (out.size() > RecordPipe.RECORD_BYTES) return encode(value);
         return List.of(out.toByteArray()).iterator();
     }
 
@@ -97,9 +83,9 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
         Reference<LargeContainers> last = encoded.getAndSet(null);
         LargeContainers large = last == null ? null : last.get();
         if (large == null || !large.belongTo(value)) {
-            boolean keepsOrder = !state.isFirstFormat();
-            large = new LargeContainers(value, keepsOrder, OutputStream.nullOutputStream());
-            state.in(Feature.ORDERED_JSON.format()).write(value, large, large);
+
+            large = new LargeContainers(value, OutputStream.nullOutputStream());
+            state.write(value, large, large);
         }
         try (CallAttribute<LargeContainers> attribute = new CallAttribute<>(large)) {
             ObjectReader comparing = state.reader().withAttribute(LargeContainers.class, attribute);
@@ -107,21 +93,8 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
         }
     }
 
-    /** See {@link JsonFormat#upgraded}. */
-    S upgraded(S value) {
-        JsonType<S> first = state.in(JsonFormat.FIRST);
-        try {
-            if (!hasOrder(value)) return value;
-            S restored = first.read(first.write(value));
-            return Difference.ignoringOrder(value, restored).isEmpty() ? restored : value;
-        } catch (RuntimeException e) {
-            // No replica can have restored such a state from a snapshot, so they have one order.
-            return value;
-        }
-    }
-
-    /** Whether the state has a map or a set whose order the first data format may have lost. */
-    private boolean hasOrder(S value) {
+    /** Whether the state has a map or a set with a defined order. */
+    public boolean hasOrder(S value) {
         AtomicBoolean found = new AtomicBoolean();
         ContainerWriter.Observer observer =
                 (container, inOrder, out) -> {
@@ -129,8 +102,7 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
                     if (keyed && Order.isDefined(container)) found.set(true);
                     return null;
                 };
-        state.in(Feature.ORDERED_JSON.format())
-                .write(value, OutputStream.nullOutputStream(), observer);
+        state.write(value, OutputStream.nullOutputStream(), observer);
         return found.get();
     }
 }

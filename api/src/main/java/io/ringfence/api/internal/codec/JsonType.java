@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.ReadBackFailure;
 import io.ringfence.api.internal.values.ValueText;
-import io.ringfence.protocol.format.Feature;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,12 +27,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Writes the values of a type as JSON in one data format, and reads them. Thread-safe. */
+/** Writes the values of a type as JSON, and reads them. Thread-safe. */
 public final class JsonType<T> {
     /** What Java's lenient decoder gives for bytes that are not UTF-8. */
     static final char REPLACEMENT = '\uFFFD';
 
     private static final int PATH_STEPS_MAX = 8;
+
+    /** Replicas compare the digests of snapshots only if their {@link #shape} is equal. */
+    private static final String HASH_PREFIX = "format 1";
 
     private static final Set<Class<?>> EXACT =
             Set.of(Long.class, Integer.class, Boolean.class, String.class);
@@ -41,7 +43,7 @@ public final class JsonType<T> {
     private final JsonMappers mappers;
     private final JsonForm form;
     private final JavaType declared;
-    private final boolean first;
+    private final JsonDialect dialect;
 
     /** Asked at each call, because a replica learns its group's defaults from the log. */
     private final Supplier<MissingFields> missing;
@@ -65,7 +67,7 @@ public final class JsonType<T> {
             JsonMappers mappers,
             JsonForm form,
             JavaType declared,
-            boolean first,
+            JsonDialect dialect,
             Supplier<MissingFields> missing,
             Supplier<OriginalRecord> original) {
         this.missing = missing;
@@ -73,17 +75,16 @@ public final class JsonType<T> {
         this.mappers = mappers;
         this.form = form;
         this.declared = declared;
-        this.first = first;
+        this.dialect = dialect;
     }
 
-    /** In the current data format. */
     public static <T> JsonType<T> of(JsonMappers mappers, JsonForm form, Type type) {
         JacksonVersion.check();
         return new JsonType<>(
                 mappers,
                 form,
                 TypeFactory.defaultInstance().constructType(type),
-                false,
+                JsonDialect.CURRENT,
                 () -> MissingFields.UNSHAPED,
                 () -> null);
     }
@@ -101,28 +102,21 @@ public final class JsonType<T> {
     /** This type in the form that leaves out only those fields, for writing. */
     JsonType<T> wholeWithout(Set<OmittedFields.Name> fields) {
         MissingFields hidden = MissingFields.hiding(fields);
-        return new JsonType<>(mappers, JsonForm.WHOLE, declared, false, () -> hidden, () -> null);
+        return new JsonType<>(
+                mappers, JsonForm.WHOLE, declared, JsonDialect.CURRENT, () -> hidden, () -> null);
     }
 
-    JsonType<T> in(int format) {
-        boolean wanted = !Feature.ORDERED_JSON.isActive(format);
-        return wanted == first
+    /** This type for reading another dialect. */
+    public JsonType<T> in(JsonDialect wanted) {
+        return wanted.equals(dialect)
                 ? this
                 : new JsonType<>(mappers, form, declared, wanted, missing, original);
     }
 
-    /** This type for a state machine version. Version 0 implies the first data format. */
-    JsonType<T> forVersion(int version) {
-        return version == 0
-                ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true, missing, original)
-                : this;
-    }
-
     /** This type with the defaults that a group has stored. */
     public JsonType<T> with(Supplier<MissingFields> stored) {
-        boolean affected =
-                hasKotlin() || ShapeWalk.hasInitialValues(in(Feature.ORDERED_JSON.format()));
-        return affected ? new JsonType<>(mappers, form, declared, first, stored, original) : this;
+        boolean affected = hasKotlin() || ShapeWalk.hasInitialValues(in(JsonDialect.CURRENT));
+        return affected ? new JsonType<>(mappers, form, declared, dialect, stored, original) : this;
     }
 
     /** Like {@link #with(Supplier)}, for the commands or events at that member of the shape. */
@@ -132,7 +126,7 @@ public final class JsonType<T> {
                 mappers,
                 form,
                 declared,
-                first,
+                dialect,
                 with(stored).missing,
                 () -> stored.get().originals().get(place));
     }
@@ -163,12 +157,12 @@ public final class JsonType<T> {
 
     /** This type for commands, whole replies or exports. */
     JsonType<T> as(MissingFields.Use use) {
-        if (first || !omitsDefaults()) return this;
+        if (!omitsDefaults()) return this;
         MissingFields now = missing.get();
         Cached<JsonType<T>> known = used;
         if (isFor(known, now) && known.value().missing.get().use() == use) return known.value();
         MissingFields wanted = now.in(use);
-        JsonType<T> type = new JsonType<>(mappers, form, declared, false, () -> wanted, original);
+        JsonType<T> type = new JsonType<>(mappers, form, declared, dialect, () -> wanted, original);
         used = new Cached<>(now, type);
         return type;
     }
@@ -181,12 +175,20 @@ public final class JsonType<T> {
     /** Whether a value can contain a Kotlin class. */
     boolean hasKotlin() {
         if (ofKotlin == null) {
-            ofKotlin = !ShapeWalk.kotlinFieldsOf(in(Feature.ORDERED_JSON.format())).isEmpty();
+            ofKotlin = !ShapeWalk.kotlinFieldsOf(in(JsonDialect.CURRENT)).isEmpty();
         }
         return ofKotlin;
     }
 
-    JsonForm form() {
+    public JsonMappers mappers() {
+        return mappers;
+    }
+
+    public JavaType declared() {
+        return declared;
+    }
+
+    public JsonForm form() {
         return form;
     }
 
@@ -197,17 +199,13 @@ public final class JsonType<T> {
         return mappers.hasNoModules();
     }
 
-    boolean isFirstFormat() {
-        return first;
-    }
-
     JsonMapper mapper() {
-        return first ? mappers.first(form) : mappers.current(form, missing.get());
+        return mappers.current(form, missing.get());
     }
 
     /** The type as the mapper sees it: its modules may describe a type differently. */
     JavaType type() {
-        return first ? declared : rebuilt(declared, mapper().getTypeFactory());
+        return rebuilt(declared, mapper().getTypeFactory());
     }
 
     private static JavaType rebuilt(JavaType type, TypeFactory types) {
@@ -233,19 +231,18 @@ public final class JsonType<T> {
     private FlatRecords flat() {
         if (flat == null) {
             flat =
-                    first || !isOfFields() || form == JsonForm.WHOLE
+                    !dialect.equals(JsonDialect.CURRENT) || !isOfFields() || form == JsonForm.WHOLE
                             ? FlatRecords.NONE
                             : FlatRecords.of(declared.getRawClass(), mapper());
         }
         return flat;
     }
 
-    /** Reads all that {@link #write} gives in this data format. */
     ObjectReader reader() {
         MissingFields now = missing.get();
         Cached<ObjectReader> known = reader;
         if (isFor(known, now)) return known.value();
-        JsonMapper mapper = first ? mappers.readingFirst(form, now) : mapper();
+        JsonMapper mapper = mappers.reading(dialect, form, now);
         ObjectReader created = mapper.readerFor(rebuilt(declared, mapper.getTypeFactory()));
         reader = new Cached<>(now, created);
         return created;
@@ -257,7 +254,7 @@ public final class JsonType<T> {
         MissingFields now = missing.get();
         Cached<ObjectReader> known = storedReader;
         if (isFor(known, now)) return known.value();
-        JsonMapper mapper = mappers.checking(first, form, now);
+        JsonMapper mapper = mappers.checking(dialect, form, now);
         ObjectReader created = mapper.readerFor(rebuilt(declared, mapper.getTypeFactory()));
         storedReader = new Cached<>(now, created);
         return created;
@@ -271,7 +268,8 @@ public final class JsonType<T> {
         return record == null ? writeDeclared(value) : record.stored(writeDeclared(value));
     }
 
-    private byte[] asDeclared(byte[] json) {
+    /** Stored JSON in the form of the declared type, which may have been a record. */
+    public byte[] asDeclared(byte[] json) {
         OriginalRecord record = original.get();
         return record == null ? json : record.declared(json);
     }
@@ -281,9 +279,7 @@ public final class JsonType<T> {
         if (direct != null) return direct;
 
         try {
-            return first
-                    ? mapper().writerFor(declared).writeValueAsBytes(value)
-                    : writer().bytes(value);
+            return writer().bytes(value);
         } catch (JsonProcessingException e) {
             throw failure(e);
         }
@@ -298,7 +294,7 @@ public final class JsonType<T> {
         }
     }
 
-    /** As a stream, in the current data format. The observer may be null. */
+    /** As a stream. The observer may be null. */
     void write(T value, OutputStream out, ContainerWriter.Observer observer) {
         try {
             writer().write(value, out, observer);
@@ -312,8 +308,8 @@ public final class JsonType<T> {
         return checked(value, write(value));
     }
 
-    /** Like {@link #writeChecked}, as the builds before data format 5 write builders' classes. */
-    byte[] writeCheckedDespiteBuilders(T value) {
+    /** Like {@link #writeChecked}, but leaves out blank fields that a builder reads differently. */
+    public byte[] writeCheckedDespiteBuilders(T value) {
         byte[] direct = flat().write(value);
         return checked(
                 value,
@@ -337,7 +333,7 @@ public final class JsonType<T> {
     /**
      * @throws IllegalArgumentException if the bytes are not a valid value of this type
      */
-    T read(byte[] bytes) {
+    public T read(byte[] bytes) {
         return read(asDeclared(bytes), null);
     }
 
@@ -358,7 +354,7 @@ public final class JsonType<T> {
     }
 
     private Substitutes.Check check() {
-        if (check == null) check = ShapeWalk.checkOf(in(Feature.ORDERED_JSON.format()));
+        if (check == null) check = ShapeWalk.checkOf(in(JsonDialect.CURRENT));
         return check;
     }
 
@@ -419,11 +415,6 @@ public final class JsonType<T> {
         return declared.hasRawClass(type) && EXACT.contains(type) && mappers.hasNoModules();
     }
 
-    /** Reads, and fails, exactly like the builds that support only the first data format. */
-    T readAsFirstBuilds(byte[] bytes) {
-        return parsed(() -> mappers.first(form).readerFor(declared).readValue(asDeclared(bytes)));
-    }
-
     private interface Parsing<T> {
         T run() throws IOException;
     }
@@ -438,16 +429,15 @@ public final class JsonType<T> {
         }
     }
 
-    /** Sessions store the failure texts of the first data format, so these must not change. */
-    private IllegalArgumentException failure(IOException e) {
+    private static IllegalArgumentException failure(IOException e) {
         if (e instanceof CharacterCodingException) {
             return new IllegalArgumentException("the JSON is not valid UTF-8", e);
         }
         if (!(e instanceof JsonProcessingException json)) {
             return new IllegalArgumentException(e.getMessage(), e);
         }
-        String where = first ? "" : path(json);
-        return new IllegalArgumentException(json.getOriginalMessage() + where, e);
+
+        return new IllegalArgumentException(json.getOriginalMessage() + path(json), e);
     }
 
     static String path(JsonProcessingException e) {
@@ -464,9 +454,8 @@ public final class JsonType<T> {
      * releases, equal values may have different JSON.
      */
     int shape() {
-        String format =
-                first ? "" : "format " + Feature.ORDERED_JSON.format() + mappers.moduleNames();
-        return new TypeHash(mapper().getSerializationConfig(), format).of(type());
+        return new TypeHash(mapper().getSerializationConfig(), HASH_PREFIX + mappers.moduleNames())
+                .of(type());
     }
 
     @Override
@@ -475,12 +464,12 @@ public final class JsonType<T> {
                 && mappers.equals(that.mappers)
                 && form == that.form
                 && declared.equals(that.declared)
-                && first == that.first;
+                && dialect.equals(that.dialect);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(mappers, form, declared, first);
+        return Objects.hash(mappers, form, declared, dialect);
     }
 
     @Override

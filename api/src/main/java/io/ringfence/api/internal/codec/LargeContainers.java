@@ -26,29 +26,24 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
 
     private final Object state;
     private final OutputStream out;
-    private final boolean keepsOrder;
+
     private final Map<String, Comparison> large = new HashMap<>();
     private int depthMax = -1;
     private long bytes;
 
     /**
-     * @param keepsOrder false for a snapshot of the first data format, which sorts all maps
      * @param out gets all that is written to this stream
      */
-    LargeContainers(Object state, boolean keepsOrder, OutputStream out) {
+    LargeContainers(Object state, OutputStream out) {
         this.state = state;
         this.out = out;
-        this.keepsOrder = keepsOrder;
     }
 
     /**
      * @throws IllegalArgumentException with the difference, if there is one
      */
     void requireSame(Object written, Object read) {
-        Optional<String> difference =
-                keepsOrder
-                        ? Difference.between(written, read)
-                        : Difference.ignoringOrder(written, read);
+        Optional<String> difference = Difference.between(written, read);
         if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
     }
 
@@ -70,22 +65,18 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
 
         /** Whether reading into that container would give one like the state's own. */
         boolean canStandFor(Object empty) {
-            return empty != null && Difference.behaveAlike(container, empty, keepsOrder);
+            return empty != null && Difference.behaveAlike(container, empty);
         }
 
         @Override
         public void accept(Object key, Object value) {
             if (!expected.hasNext()) throw differs("more elements");
             Object next = expected.next();
-            if (!(container instanceof Map<?, ?> map)) {
+            if (!(container instanceof Map)) {
                 requireSame(next, value);
-            } else if (keepsOrder) {
+            } else {
                 requireSame(((Map.Entry<?, ?>) next).getKey(), key);
                 requireSame(((Map.Entry<?, ?>) next).getValue(), value);
-            } else if (map.containsKey(key)) {
-                requireSame(map.get(key), value);
-            } else {
-                throw differs("the key " + ValueText.of(key));
             }
         }
 
@@ -108,9 +99,7 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
             if (bytes + json.getOutputBuffered() - from < LARGE_BYTES) return;
             JsonStreamContext place = json.getOutputContext();
             depthMax = Math.max(depthMax, place.getNestingDepth());
-            large.put(
-                    place.pathAsPointer().toString(),
-                    new Comparison(container, keepsOrder ? inOrder : container));
+            large.put(place.pathAsPointer().toString(), new Comparison(container, inOrder));
         };
     }
 

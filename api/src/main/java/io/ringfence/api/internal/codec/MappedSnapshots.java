@@ -9,17 +9,9 @@ import java.util.function.Supplier;
 public record MappedSnapshots<S, T>(
         SnapshotCodec<T> codec, Function<S, T> stored, Function<T, S> derived)
         implements SnapshotCodec<S> {
-    MappedSnapshots<S, T> in(int format) {
-        return new MappedSnapshots<>(JsonFormat.in(format, codec), stored, derived);
-    }
 
     MappedSnapshots<S, T> with(Supplier<MissingFields> defaults) {
-        return new MappedSnapshots<>(JsonFormat.with(defaults, codec), stored, derived);
-    }
-
-    /** See {@link JsonFormat#upgraded}. */
-    S upgraded(S empty, S state) {
-        return derived.apply(JsonFormat.upgraded(codec, stored.apply(empty), stored.apply(state)));
+        return new MappedSnapshots<>(StoredDefaults.with(defaults, codec), stored, derived);
     }
 
     @Override

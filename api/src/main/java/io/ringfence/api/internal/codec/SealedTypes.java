@@ -12,7 +12,7 @@ import java.util.List;
  * Tells Jackson what the compiler knows: the values of a sealed type are those of its permitted
  * types, which the JSON names by their simple names. Jackson's annotations take precedence.
  */
-class SealedTypes extends JacksonAnnotationIntrospector {
+public class SealedTypes extends JacksonAnnotationIntrospector {
     private static final JsonTypeInfo.Value BY_NAME =
             JsonTypeInfo.Value.construct(
                     JsonTypeInfo.Id.NAME, JsonTypeInfo.As.WRAPPER_OBJECT, null, null, false, true);

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Hashes the names and types of all fields of a type, recursively. */
-final class TypeHash {
+public final class TypeHash {
     private final SerializationConfig config;
     private final Set<JavaType> seen = new HashSet<>();
     private final StringBuilder text;
@@ -16,13 +16,13 @@ final class TypeHash {
     /**
      * @param format what else the JSON depends on
      */
-    TypeHash(SerializationConfig config, String format) {
+    public TypeHash(SerializationConfig config, String format) {
         this.config = config;
         this.text = new StringBuilder(format);
     }
 
     /** The same on every JVM; not negative. */
-    int of(JavaType type) {
+    public int of(JavaType type) {
         add(type);
         return text.toString().hashCode() & Integer.MAX_VALUE;
     }

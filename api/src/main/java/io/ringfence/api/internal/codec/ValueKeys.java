@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -98,16 +97,19 @@ final class ValueKeys {
         }
     }
 
+    static KeyDeserializer reader(DeserializationConfig config, JavaType type, JsonDialect dialect)
+            throws JsonMappingException {
+        KeyDeserializer fromText = fromText(config, type);
+        return dialect.valueKeys(type, new Reader(type, fromText), fromText);
+    }
+
     static final class Reader extends KeyDeserializer {
         private final JavaType type;
         private final KeyDeserializer fromText;
-        private final boolean firstFormat;
 
-        Reader(DeserializationConfig config, JavaType type, boolean firstFormat)
-                throws JsonMappingException {
+        private Reader(JavaType type, KeyDeserializer fromText) {
             this.type = type;
-            this.fromText = fromText(config, type);
-            this.firstFormat = firstFormat;
+            this.fromText = fromText;
         }
 
         boolean readsText() {
@@ -117,11 +119,7 @@ final class ValueKeys {
         @Override
         public Object deserializeKey(String text, DeserializationContext context)
                 throws IOException {
-            if (firstFormat) {
-                JsonNode fields = PrintedKeys.parse(type.getRawClass(), text);
-                if (fields != null) return context.readTreeAsValue(fields, type);
-            }
-            if (fromText != null && (firstFormat || !looksLikeJson(text))) {
+            if (fromText != null && !looksLikeJson(text)) {
                 return fromText.deserializeKey(text, context);
             }
             try (JsonParser in = context.getParser().getCodec().getFactory().createParser(text)) {

@@ -24,26 +24,20 @@ import com.fasterxml.jackson.databind.ser.std.MapSerializer;
 import com.fasterxml.jackson.databind.ser.std.StaticListSerializerBase;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.type.MapType;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /** Installs the writers and readers of this package in Jackson. */
 final class ValueModule extends SimpleModule {
     private final JsonForm form;
     private final KotlinFields kotlin;
-    private final boolean firstFormat;
+    private final JsonDialect dialect;
 
-    /**
-     * @param firstFormat whether the mapper reads what the first data format has written
-     */
-    ValueModule(KotlinFields kotlin, boolean firstFormat) {
+    ValueModule(KotlinFields kotlin, JsonDialect dialect) {
         super("ringfence-values");
         this.form = kotlin.form();
         this.kotlin = kotlin;
-        this.firstFormat = firstFormat;
-        // Replicas have applied the events of the first format with a HashSet.
-        if (!firstFormat) addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+        this.dialect = dialect;
+        dialect.mapTypes(this);
         addKeySerializer(String.class, new NullKeys.Writer());
     }
 
@@ -65,7 +59,7 @@ final class ValueModule extends SimpleModule {
         context.addKeyDeserializers(
                 (type, config, about) ->
                         ValueKeys.applies(type, config.introspect(type))
-                                ? new ValueKeys.Reader(config, type, firstFormat)
+                                ? ValueKeys.reader(config, type, dialect)
                                 : null);
     }
 
@@ -130,7 +124,7 @@ final class ValueModule extends SimpleModule {
         @Override
         public KeyDeserializer modifyKeyDeserializer(
                 DeserializationConfig config, JavaType type, KeyDeserializer found) {
-            return firstFormat ? found : new NullKeys.Reader(found);
+            return dialect.keys(found);
         }
 
         @Override

@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>JSON: {@code JsonCommands}, {@code JsonEvents} and {@code JsonSnapshots} use a {@code
- *       JsonType} in a {@code JsonFormat}. {@code ValueModule} installs the readers and writers.
+ *       JsonType}. {@code ValueModule} installs the readers and writers.
  *   <li>Releases: {@code ReleaseTypes}, {@code ShapeWalk}, {@code TypeGate}, {@code MissingFields}.
  *   <li>Kotlin: the classes whose names start with {@code Kotlin}.
  * </ul>

@@ -179,10 +179,10 @@ public final class Difference {
     }
 
     /** Whether a container that is read back behaves as the one written, whatever they hold. */
-    public static boolean behaveAlike(Object written, Object read, boolean ordered) {
+    public static boolean behaveAlike(Object written, Object read) {
         return sameKind(written, read)
                 && sameComparator(written, read)
-                && (!ordered || !Order.isDefined(written) || Order.isDefined(read));
+                && (!Order.isDefined(written) || Order.isDefined(read));
     }
 
     private static boolean sameKind(Object a, Object b) {

@@ -14,13 +14,16 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.Samples.Guest;
 import io.ringfence.api.internal.codec.Samples.GuestId;
 import io.ringfence.api.internal.codec.Samples.Operator;
 import io.ringfence.api.internal.codec.Samples.Pair;
 import io.ringfence.api.internal.codec.Samples.Seat;
+import io.ringfence.internal.legacy.FirstJson;
+import io.ringfence.internal.legacy.OldFormats;
+import io.ringfence.internal.legacy.OldReplay;
 import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,25 +47,28 @@ class FirstFormatTest {
     }
 
     private static <T> T read(TypeReference<T> type, String json) {
-        return json(type).in(JsonFormat.FIRST).read(bytes(json));
+        return new FirstJson<>(json(type)).lenient().read(bytes(json));
     }
 
     @Test
     void snapshotsAndRepliesKeepTheirBytesAndTheirVersion() {
         SnapshotCodec<Held> current = JsonCodec.snapshots(Held.class);
-        SnapshotCodec<Held> first = JsonFormat.in(JsonFormat.FIRST, current);
+        SnapshotCodec<Held> first = OldFormats.snapshots(OldFormats.FIRST, current);
         String expected = "{'names':['zoe','al'],'none':[],'prices':{'al':1.5,'zoe':1.5}}";
         assertThat(text(first.encode(held("zoe", "al")).next())).isEqualTo(expected);
         assertThat(first.version()).isEqualTo(1441624393).isNotEqualTo(current.version());
         Codec<Held, Held> codec =
-                MachineFormats.in(JsonFormat.FIRST, JsonCodec.of(Held.class, Held.class));
+                OldFormats.commands(OldFormats.FIRST, JsonCodec.of(Held.class, Held.class));
         assertThat(text(codec.encodeReply(held("zoe", "al"), 1))).isEqualTo(expected);
+        assertThat(text(codec.encodeReply(held(), 0)))
+                .as("no field is omitted without a version")
+                .isEqualTo("{'count':0,'names':[],'none':[],'prices':{}}");
     }
 
     @Test
     void aCommandInTheLogIsReadOrFailsAsInEarlierBuilds() {
         Codec<Held, Long> codec =
-                MachineFormats.in(JsonFormat.FIRST, JsonCodec.of(Held.class, Long.class));
+                OldFormats.commands(OldFormats.FIRST, JsonCodec.of(Held.class, Long.class));
         assertThat(codec.decodeCommand(bytes("{'names':['zoe','al']}")).names())
                 .isExactlyInstanceOf(HashSet.class);
         assertThatThrownBy(() -> codec.decodeCommand(bytes("{'count':[]}")))
@@ -72,12 +78,11 @@ class FirstFormatTest {
     }
 
     @Test
-    void anEventThatEarlierBuildsCannotReadIsNotWritten() {
+    void anEventThatEarlierBuildsCouldNotReadIsRead() {
         EventCodec<BigDecimal> events =
-                JsonFormat.in(JsonFormat.FIRST, JsonCodec.events(BigDecimal.class));
+                OldFormats.events(OldFormats.FIRST, JsonCodec.events(BigDecimal.class));
         BigDecimal sum = BigDecimal.ONE.add(new BigDecimal("1E+2000"));
-        assertThatThrownBy(() -> events.encode(sum))
-                .hasMessageContaining("until all members are upgraded");
+
         assertThat(events.decode(bytes(sum.toString()))).isEqualTo(sum);
     }
 
@@ -116,22 +121,26 @@ class FirstFormatTest {
         }
     }
 
+    private static Held reordered(StateMachine<Held, ?, ?> machine, Held state) {
+        return OldReplay.of(machine, OldFormats.FIRST).orElseThrow().reordered(state);
+    }
+
     @Test
     void replicasThatRestoredDifferentSnapshotsLeaveTheFormatWithEqualBytes() {
         var machine = new EventSourcedMachine<>(new Shop(held()));
-        SnapshotCodec<Held> first = JsonFormat.in(JsonFormat.FIRST, machine.snapshots());
+        SnapshotCodec<Held> first = OldFormats.snapshots(OldFormats.FIRST, machine.snapshots());
         Held live = held("zoe", "al", "max");
         Held restored = first.decode(first.encode(live));
         Function<Held, String> json = state -> text(machine.snapshots().encode(state).next());
         assertThat(json.apply(restored)).isNotEqualTo(json.apply(live));
-        assertThat(json.apply(JsonFormat.upgraded(machine, restored)))
-                .isEqualTo(json.apply(JsonFormat.upgraded(machine, live)));
+        assertThat(json.apply(reordered(machine, restored)))
+                .isEqualTo(json.apply(reordered(machine, live)));
     }
 
     @Test
     void aNewGroupKeepsTheOrderOfItsEmptyState() {
         var machine = new EventSourcedMachine<>(new Shop(held("zoe", "al")));
-        assertThat(JsonFormat.upgraded(machine, held("zoe", "al")).prices().keySet())
+        assertThat(reordered(machine, held("zoe", "al")).prices().keySet())
                 .containsExactly("zoe", "al");
     }
 }

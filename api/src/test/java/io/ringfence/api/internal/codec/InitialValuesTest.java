@@ -282,8 +282,8 @@ class InitialValuesTest {
         assertThat(of(Built.class).waitsFor(of(Bare.class), none)).isPresent();
 
         JsonCommands<Object, Object> codec = new JsonCommands<>(type, type);
-        assertThat(codec.in(5).remembered(none, 1)).isEqualTo(type.write(none));
-        assertThatThrownBy(() -> codec.in(4).remembered(none, 1))
+        assertThat(codec.remembered(none)).isEqualTo(type.write(none));
+        assertThatThrownBy(() -> type.writeCheckedDespiteBuilders(none))
                 .as("as the replicas of earlier builds remember it")
                 .isInstanceOf(ReadBackFailure.class);
     }

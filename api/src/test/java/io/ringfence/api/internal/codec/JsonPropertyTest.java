@@ -11,6 +11,7 @@ import io.ringfence.api.internal.codec.Samples.Pair;
 import io.ringfence.api.internal.codec.Samples.Right;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.Order;
+import io.ringfence.internal.legacy.FirstJson;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -66,20 +67,17 @@ class JsonPropertyTest {
         }
         JsonSnapshots<Object> snapshots = new JsonSnapshots<>(type);
         snapshots.verify(value, snapshots.encode(value));
-        if (drawn.supported()) isReadAsByEarlierBuilds(type.in(JsonFormat.FIRST), type, value);
+        if (drawn.supported()) isReadAsByEarlierBuilds(new FirstJson<>(type), type, value);
         return true;
     }
 
     /** A value that the first format reads back is read back from its bytes in both formats. */
     private static void isReadAsByEarlierBuilds(
-            JsonType<Object> first, JsonType<Object> current, Object value) {
-        if (catchThrowable(
-                        () ->
-                                Difference.require(
-                                        value, first.readAsFirstBuilds(first.write(value))))
+            FirstJson<Object> first, JsonType<Object> current, Object value) {
+        if (catchThrowable(() -> Difference.require(value, first.read(first.write(value, 1))))
                 != null) return;
-        assertSame(value, first.read(first.write(value)));
-        assertSame(value, current.read(first.write(value)));
+        assertSame(value, first.lenient().read(first.write(value, 1)));
+        assertSame(value, current.read(first.write(value, 1)));
     }
 
     /** Avoids {@link Difference} and {@link Order}, which are under test as well. */

@@ -14,17 +14,13 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -91,31 +87,6 @@ class JsonSnapshotsTest {
                 .hasMessageContaining("fewer elements");
         assertThatThrownBy(() -> codec.verify(state, codec.encode(new Box<>(texts(10_001)))))
                 .hasMessageContaining("more elements");
-    }
-
-    @Test
-    void theFirstFormatIsVerifiedWithoutACopyAndWithoutItsOrder() {
-        var codec = new JsonSnapshots<>(json(new TypeReference<Seen>() {})).in(JsonFormat.FIRST);
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        texts(10_000).forEach(text -> counts.put(text, 1));
-        Seen state = new Seen(counts);
-        Seen.LAST.set(null);
-        codec.verify(state, codec.encode(state));
-        assertThat(Seen.LAST.get() == counts)
-                .as("the state's own map stands for the decoded one")
-                .isTrue();
-        Map<String, Integer> changed = new HashMap<>(counts);
-        changed.put(texts(1).get(0), 2);
-        assertThatThrownBy(() -> codec.verify(state, codec.encode(new Seen(changed))))
-                .hasMessageContaining("written as 1 and read back as 2");
-    }
-
-    record Seen(Map<String, Integer> counts) {
-        static final AtomicReference<Map<String, Integer>> LAST = new AtomicReference<>();
-
-        Seen {
-            LAST.set(counts);
-        }
     }
 
     @Test

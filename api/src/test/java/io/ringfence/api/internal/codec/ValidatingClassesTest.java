@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import io.ringfence.api.internal.codec.ReleaseTypesTest.Release;
+import io.ringfence.internal.legacy.OldFormats;
 import io.ringfence.protocol.format.Feature;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -212,8 +213,9 @@ class ValidatingClassesTest {
     @Test
     void aSnapshotIsNeverReadAsTwoValues() {
         byte[] json = "{\"all\":[{\"iban\":\"DE89\",\"owner\":\"ann\"}]}".getBytes(UTF_8);
-        for (int format : List.of(JsonFormat.FIRST, Feature.ORDERED_JSON.format())) {
-            var snapshots = new JsonSnapshots<>(of(Register.class).type().in(format));
+        for (int format : List.of(OldFormats.FIRST, Feature.HIGHEST_FORMAT)) {
+            var snapshots =
+                    OldFormats.snapshots(format, new JsonSnapshots<>(of(Register.class).type()));
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> snapshots.decode(List.of(json).iterator()))
                     .withMessageContaining("Numbered.added another value at each read");

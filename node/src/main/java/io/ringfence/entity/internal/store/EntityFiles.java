@@ -244,7 +244,7 @@ public final class EntityFiles implements EntityTable.Source {
      */
     public synchronized EntityMap empty() {
         written = null;
-        return EntityMap.over(this, 0, null);
+        return EntityMap.over(this, 0, StoredTimers.NONE);
     }
 
     /**
@@ -319,9 +319,7 @@ public final class EntityFiles implements EntityTable.Source {
             prepared.clear();
             return;
         }
-        current =
-                new EntityTable(
-                        this, snapshot.get(), next.layout(), next.state().isSegmented(), current);
+        current = new EntityTable(this, snapshot.get(), next.layout(), true, current);
         next.state().release();
         scrub.start(current);
         if (written != null && written.layout() == next.layout()) written = null;

@@ -57,7 +57,6 @@ public final class EntityMap {
 
     private final Tally tally;
 
-    /** Null before data format 5. */
     private final StoredTimers timers;
 
     private EntityMap(
@@ -77,7 +76,7 @@ public final class EntityMap {
 
     /** Without a table, so it keeps all entities in the heap. */
     public static EntityMap empty() {
-        return over(null, 0, null);
+        return over(null, 0, StoredTimers.NONE);
     }
 
     /** The state of the table with that count; the empty state for 0. */
@@ -95,19 +94,9 @@ public final class EntityMap {
         return count;
     }
 
-    /**
-     * Whether the state is in data format 5: its snapshots share segments, and it stores timers.
-     */
-    public boolean isSegmented() {
-        return timers != null;
-    }
-
-    /**
-     * The state from which on snapshots have nothing that was replaced or deleted before. It is in
-     * data format 5.
-     */
+    /** The state from which on snapshots have nothing that was replaced or deleted before. */
     public EntityMap merged() {
-        return with(List.of(new Change(Frames.NONE, Frames.NONE, 0)), null, timers());
+        return with(List.of(new Change(Frames.NONE, Frames.NONE, 0)), null, timers);
     }
 
     /**
@@ -292,7 +281,7 @@ public final class EntityMap {
     }
 
     public StoredTimers timers() {
-        return timers == null ? StoredTimers.NONE : timers;
+        return timers;
     }
 
     /** An equal state whose window of timers has a later horizon. Blocks. */
@@ -316,7 +305,7 @@ public final class EntityMap {
 
     /** The stored timers from that position on, in the order in which they fire. Blocks. */
     public Stream<ScheduledTimer> timersFrom(ScheduledTimer position) {
-        if (timers().all().count() == 0) return Stream.empty();
+        if (timers.all().count() == 0) return Stream.empty();
         return scan(StoredTimers.key(position)).withoutDeletions().stream(
                 StoredTimers::isTimer, StoredTimers::timer);
     }
@@ -352,8 +341,8 @@ public final class EntityMap {
     }
 
     /**
-     * All entries in data format 4. Sorts only the changes that the current table lacks, and keeps
-     * nothing. Blocks.
+     * All entries as {@link EntityPages}. Sorts only the changes that the current table lacks, and
+     * keeps nothing. Blocks.
      */
     Iterator<byte[]> records() {
         List<ChangeLayer> all = inHeap();

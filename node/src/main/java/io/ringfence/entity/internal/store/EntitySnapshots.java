@@ -5,7 +5,7 @@ import io.ringfence.entity.internal.levels.EntityPages;
 import io.ringfence.entity.internal.levels.Run;
 import java.util.Iterator;
 
-/** Converts entities to the records of data format 4, and back. It creates no file. */
+/** Converts entities without stored timers to {@link EntityPages}, and back. It creates no file. */
 public final class EntitySnapshots implements SnapshotCodec<EntityMap> {
     @Override
     public Iterator<byte[]> encode(EntityMap state) {

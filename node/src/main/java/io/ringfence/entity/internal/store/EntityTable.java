@@ -67,8 +67,7 @@ public final class EntityTable {
     }
 
     EntityMap state() {
-        return EntityMap.over(
-                files, count(), segmented ? StoredTimers.unread(layout.timers()) : null);
+        return EntityMap.over(files, count(), StoredTimers.unread(layout.timers()));
     }
 
     /** The limit falls when another group starts. */

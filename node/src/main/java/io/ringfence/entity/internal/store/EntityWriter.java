@@ -29,12 +29,9 @@ public final class EntityWriter {
         this.sizes = sizes;
     }
 
-    /**
-     * The state's records in its snapshot. In data format 5 they list segments, which are durable
-     * on return.
-     */
+    /** The state's records in its snapshot. They list segments, which are durable on return. */
     public Iterator<byte[]> records(EntityMap state, SnapshotWork work) {
-        if (!state.isSegmented()) return state.records();
+
         try {
             return merged(state, work);
         } catch (StateUnavailable e) {
@@ -107,17 +104,7 @@ public final class EntityWriter {
      */
     public void verify(EntityMap state, SnapshotReader reader, SnapshotWork work) {
         ChunkedSnapshot head = reader.snapshot();
-        if (!state.isSegmented()) {
-            try (SnapshotPacer pacer = new SnapshotPacer(work, null)) {
-                pacer.expect(2 * head.bytes(), 2 / 3.0, 1);
-                build(
-                        EntityPages.first(reader),
-                        reader,
-                        pacer,
-                        layout -> files.prepared(head, layout, state));
-            }
-            return;
-        }
+
         SegmentLayout layout = files.written(state);
         if (!EntityMap.areEqual(layout.records(), reader)) {
             throw new IllegalArgumentException("the head lists other segments");

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What a write does besides storing its entity, from data format 5 on. The leader logs it, because
- * a replica applies a write without reading the previous value.
+ * What a write does besides storing its entity. The leader logs it, because a replica applies a
+ * write without reading the previous value.
  *
  * @param freedBytes by how much the entity has shrunk, so that the disk gets its space back; 0 if
  *     that is little

@@ -1,6 +1,5 @@
 package io.ringfence.entity.internal.store;
 
-import io.ringfence.entity.internal.levels.EntityPages;
 import io.ringfence.entity.internal.levels.Merges;
 import io.ringfence.entity.internal.levels.Run;
 import io.ringfence.entity.internal.levels.Segment;
@@ -9,7 +8,6 @@ import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Snapshot;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -56,14 +54,8 @@ public final class StoppedEntities implements AutoCloseable {
         verify(head);
     }
 
-    /**
-     * Writes the entries as segments if that data format has them. Returns the state's records in
-     * its snapshot.
-     */
-    public Iterator<byte[]> write(EntityBackup.Entries entries, int format) {
-        if (!Feature.SEGMENTS.isActive(format)) {
-            return EntityPages.records(entries.count(), entries.run());
-        }
+    /** Writes the entries as segments. Returns the state's records in its snapshot. */
+    public Iterator<byte[]> write(EntityBackup.Entries entries) {
         AtomicReference<SegmentLayout.Timers> timers =
                 new AtomicReference<>(SegmentLayout.Timers.NONE);
         Run counted =
@@ -91,10 +83,7 @@ public final class StoppedEntities implements AutoCloseable {
         files.transfer().verify(head);
     }
 
-    /**
-     * Verifies the segments of a head that {@link #write} has made, if it has any, and adds them to
-     * its description.
-     */
+    /** Verifies the segments of a new head, if it has any, and adds them to its description. */
     public Snapshot complete(Snapshot head) {
         ChunkedSnapshot name = ChunkNames.of(head.id());
         Optional<SegmentChunks> listed = files.keeper().listedBy(name);

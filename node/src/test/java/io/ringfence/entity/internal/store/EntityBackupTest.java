@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.entity.internal.levels.EntityPages;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkNames;
@@ -83,14 +84,14 @@ class EntityBackupTest {
                 head.bytes());
     }
 
-    private Backup backup(UnaryOperator<EntityMap> history) {
+    private Backup backup(int format, UnaryOperator<EntityMap> history) {
         try (StoredReplica replica =
                 new StoredReplica(data.resolve(UUID.randomUUID().toString()))) {
-            ChunkedSnapshot head = replica.snapshot(history.apply(replica.files.empty()));
+            EntityMap state = history.apply(replica.files.empty());
+            ChunkedSnapshot head =
+                    format == 5 ? replica.snapshot(state) : replica.snapshotInPages(state);
             Snapshot whole =
-                    replica.files.current().isSegmented()
-                            ? replica.listed(head).addTo(described(head))
-                            : described(head);
+                    format == 5 ? replica.listed(head).addTo(described(head)) : described(head);
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             for (int n = 0; n < whole.chunks(); n++) {
                 bytes.writeBytes(
@@ -128,7 +129,7 @@ class EntityBackupTest {
     @ParameterizedTest
     @ValueSource(ints = {4, 5})
     void damageAnywhereInABackupIsFound(int format) {
-        Backup backup = backup(empty -> partition(empty, format, 0, 1));
+        Backup backup = backup(format, empty -> partition(empty, format, 0, 1));
         assertThat(backup.isIntact()).isTrue();
         assertThat(backup.resized(-1).isIntact()).isFalse();
         assertThat(backup.resized(1).isIntact()).isFalse();
@@ -146,7 +147,7 @@ class EntityBackupTest {
             throws IOException {
         List<Backup> saved =
                 IntStream.range(0, former)
-                        .mapToObj(p -> backup(empty -> partition(empty, format, p, former)))
+                        .mapToObj(p -> backup(format, empty -> partition(empty, format, p, former)))
                         .toList();
         for (int number : IntStream.range(0, count).toArray()) {
             try (RandomAccessFile file =
@@ -157,12 +158,13 @@ class EntityBackupTest {
                 List<EntityBackup.Entries> entries = new ArrayList<>();
                 for (Backup each : saved) entries.add(each.entries(file));
 
+                EntityBackup.Entries own =
+                        EntityBackup.merge(entries, id -> Partition.of(id, count) == number);
                 target.newest =
                         target.write(
-                                stopped.write(
-                                        EntityBackup.merge(
-                                                entries, id -> Partition.of(id, count) == number),
-                                        format));
+                                format == 5
+                                        ? stopped.write(own)
+                                        : EntityPages.records(own.count(), own.run()));
 
                 assertThat(stopped.complete(described(target.newest)).segmented())
                         .isEqualTo(format == 5);
@@ -185,7 +187,7 @@ class EntityBackupTest {
 
     @Test
     void aRestoreWritesTheSegmentsAndRejectsDamagedOnes() throws IOException {
-        Backup backup = backup(empty -> filled(empty.merged(), 0, 400, 1).with(id(7), null));
+        Backup backup = backup(5, empty -> filled(empty.merged(), 0, 400, 1).with(id(7), null));
         Backup damaged = backup.resized(0);
         damaged.bytes()[damaged.bytes().length - 1] ^= 1;
         try (StoredReplica target = new StoredReplica(data)) {

@@ -238,21 +238,19 @@ class EntityFilesTest {
     }
 
     @Test
-    void aSnapshotInFormat4HasAllEntitiesUntilTheActivation() {
+    void aSnapshotInFormat4IsConvertedToTheSameSegments() {
         try (StoredReplica old = new StoredReplica(data.resolve("old"))) {
             EntityMap inHeap = filled(EntityMap.empty(), 0, 400, 1);
-            String digest = old.write(new EntitySnapshots().encode(inHeap)).digest();
-            assertThat(old.snapshot(filled(old.files.empty(), 0, 400, 1)).digest())
-                    .isEqualTo(digest);
-            old.directory.delete();
+            old.snapshotInPages(inHeap);
             EntityMap restored = old.restart();
             assertThat(restored).isEqualTo(inHeap);
-            assertThat(restored.isSegmented()).isFalse();
+            assertThat(old.files.current().isSegmented()).isFalse();
 
             assertThat(old.snapshot(restored.merged()).digest()).isEqualTo(replica.newest.digest());
 
             assertThat(old.allFiles()).isEqualTo(old.filesOf(old.newest));
-            assertThat(old.restart().isSegmented()).isTrue();
+            old.restart();
+            assertThat(old.files.current().isSegmented()).isTrue();
         }
     }
 

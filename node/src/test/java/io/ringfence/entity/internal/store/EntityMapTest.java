@@ -102,12 +102,12 @@ class EntityMapTest {
     @ParameterizedTest
     @CsvSource({"1, 4, false", "2, 4, true", "3, 0, true", "4, 32, true", "5, 64, false"})
     void equalsAPlainMapThroughSwitchesResetsAndAdoptions(
-            int seed, long keptKibibytes, boolean segmented) {
+            int seed, long keptKibibytes, boolean merged) {
         // With the larger limits, some or all of the files have their pages cached.
         replica.files.limitHeap(keptKibibytes << 10);
         Random random = new Random(seed);
         List<Write> log = log(random, 1_000);
-        Pair leader = new Pair(segmented ? replica.files.empty().merged() : replica.files.empty());
+        Pair leader = new Pair(merged ? replica.files.empty().merged() : replica.files.empty());
         Pair applied = leader;
         Pair stored = leader;
         List<Pair> old = new ArrayList<>();

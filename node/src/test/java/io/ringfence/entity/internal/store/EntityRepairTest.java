@@ -245,7 +245,7 @@ class EntityRepairTest {
     @Test
     void inFormat4ASegmentIsRebuiltFromTheSnapshot() throws IOException {
         replica = new StoredReplica(data);
-        replica.snapshot(filled(replica.files.empty(), 0, 400, 1));
+        replica.snapshotInPages(filled(EntityMap.empty(), 0, 400, 1));
         state = replica.restart();
         replica.damage(replica.segments().get(0));
 

@@ -15,7 +15,7 @@ final class KilledReplica {
 
     private KilledReplica() {}
 
-    /** The first round is in data format 4. */
+    /** The second round starts with a purge. */
     static EntityMap after(EntityMap state, int from, int to) {
         EntityMap now = state;
         for (int round = from + 1; round <= to; round++) {

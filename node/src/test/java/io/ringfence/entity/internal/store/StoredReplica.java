@@ -119,6 +119,12 @@ final class StoredReplica implements AutoCloseable {
         return SnapshotWriter.write(store, EntryId.of(1, ++index), records, Runnable::run).join();
     }
 
+    /** Makes a snapshot in data format 4 the newest. A restart opens it. */
+    ChunkedSnapshot snapshotInPages(EntityMap state) {
+        record(write(state.records()));
+        return newest;
+    }
+
     ChunkedSnapshot prepare(EntityMap state) {
         return prepare(state, SnapshotWork.NONE);
     }

@@ -1,9 +1,13 @@
-package io.ringfence.api.internal.codec;
+package io.ringfence.internal.legacy;
 
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.internal.values.Fields;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.StringJoiner;
@@ -15,11 +19,25 @@ import java.util.stream.IntStream;
  * Reads the keys that the first data format wrote by {@code toString}: {@code Seat[row=1, no=2]}
  * for a record, and the same with parentheses for a data class of Kotlin.
  */
-final class PrintedKeys {
-    private PrintedKeys() {}
+final class PrintedKeys extends KeyDeserializer {
+    private final JavaType type;
+    private final KeyDeserializer otherwise;
+
+    PrintedKeys(JavaType type, KeyDeserializer otherwise) {
+        this.type = type;
+        this.otherwise = otherwise;
+    }
+
+    @Override
+    public Object deserializeKey(String text, DeserializationContext context) throws IOException {
+        JsonNode fields = parse(type.getRawClass(), text);
+        return fields == null
+                ? otherwise.deserializeKey(text, context)
+                : context.readTreeAsValue(fields, type);
+    }
 
     /** The fields as JSON; null when the text has another form, or more than one meaning. */
-    static JsonNode parse(Class<?> type, String text) {
+    private static JsonNode parse(Class<?> type, String text) {
         String name = type.getSimpleName();
         boolean printed =
                 (text.startsWith(name + "[") && text.endsWith("]"))

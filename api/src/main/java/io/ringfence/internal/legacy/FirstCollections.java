@@ -1,4 +1,4 @@
-package io.ringfence.api.internal.codec;
+package io.ringfence.internal.legacy;
 
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;

@@ -1,9 +1,11 @@
-package io.ringfence.api.internal.codec;
+package io.ringfence.internal.legacy;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import io.ringfence.api.internal.codec.JsonForm;
+import io.ringfence.api.internal.codec.SealedTypes;
 
 /** Defines which fields the first data format omits. Released bytes depend on every line. */
 final class FirstAnnotations extends SealedTypes {
