@@ -125,7 +125,8 @@ class DescribeTest {
         Event eight = appended(entries("1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8"));
         Event nine = appended(entries("1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8 1/9"));
         assertThat(ReplicaLines.event(eight)).endsWith("1/7 1/7 1/8 1/8]");
-        assertThat(ReplicaLines.event(nine)).endsWith("entries=[1/1 1/1 .. 1/9 1/9]");
+        assertThat(ReplicaLines.event(nine))
+                .endsWith("entries=[1/1 version:1:format:5 .. 1/9 1/9]");
     }
 
     private static Event appended(List<Entry> entries) {

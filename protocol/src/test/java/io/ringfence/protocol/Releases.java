@@ -1,5 +1,7 @@
 package io.ringfence.protocol;
 
+import io.ringfence.protocol.format.Feature;
+
 /** Three releases of one version, each with one more field than the one before. */
 public final class Releases {
     public static final Program A = withFields("a");
@@ -11,7 +13,7 @@ public final class Releases {
     public static Program withFields(String... fields) {
         StringBuilder text = new StringBuilder("@ record\n events Order\nOrder record\n");
         for (String field : fields) text.append(" " + field + " int\n");
-        return new Program(false, 1, TypeShape.FORMAT, new TypeShape(text.toString()), false);
+        return new Program(false, 1, Feature.OLDEST_FORMAT, new TypeShape(text.toString()), false);
     }
 
     public static Program manual(Program release) {

@@ -1,5 +1,6 @@
 package io.ringfence.protocol;
 
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.KeptSnapshots;
@@ -63,9 +64,19 @@ public final class Replicas {
     }
 
     /** A command whose payload is its own id, and whose timestamp is its index. */
-    public static Entry entry(String text) {
+    public static Entry command(String text) {
         EntryId id = id(text);
         return Entry.of(id, id.index().value(), new Content.Command(Payload.utf8(text)));
+    }
+
+    /**
+     * Like {@link #command}, but the first entry of a log activates the oldest format that runs.
+     */
+    public static Entry entry(String text) {
+        EntryId id = id(text);
+        return id.index().value() > 1
+                ? command(text)
+                : Entry.of(id, 1, new Content.VersionRaised(1, Feature.OLDEST_FORMAT));
     }
 
     public static Entry readmission(String text, ReplicaId replica, Incarnation incarnation) {
@@ -79,19 +90,45 @@ public final class Replicas {
         return entries;
     }
 
-    /** A log of such commands, say {@code "1/1 1/2 2/3"}. */
+    /** A log of commands in that data format, which an activation at 1/1 starts unless it is 0. */
+    public static List<Entry> entriesIn(int format, String text) {
+        List<Entry> entries = entries(text);
+        entries.set(
+                0,
+                format == 0
+                        ? command("1/1")
+                        : Entry.of(id("1/1"), 1, new Content.VersionRaised(1, format)));
+        return entries;
+    }
+
+    /** A log of such entries, say {@code "1/1 1/2 2/3"}. */
     public static Log log(String text) {
         return Log.EMPTY.append(entries(text));
     }
 
-    /** The size of each entry of {@link #log}, while its epoch and index have one digit. */
+    /** A log of commands alone, without a version or a data format. */
+    public static Log commands(String text) {
+        return Log.EMPTY.append(entriesIn(0, text));
+    }
+
+    /** The size of each command of {@link #log}, while its epoch and index have one digit. */
     public static final long ENTRY_BYTES = 67;
 
     /** A snapshot in 3 chunks of a log of commands that ends there, without readmissions. */
     public static Snapshot snapshot(String at) {
         EntryId id = id(at);
         long index = id.index().value();
-        LogPosition position = new LogPosition(id, index, ENTRY_BYTES * index, List.of());
+        LogPosition position =
+                new LogPosition(
+                        id,
+                        index,
+                        entry("1/1").sizeBytes() + ENTRY_BYTES * (index - 1),
+                        List.of(),
+                        Optional.empty(),
+                        1,
+                        List.of(),
+                        Feature.OLDEST_FORMAT,
+                        0);
         return snapshot(position);
     }
 

@@ -15,6 +15,7 @@ import static io.ringfence.protocol.Replicas.incarnation;
 
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
@@ -146,7 +147,8 @@ public final class Samples {
                         1, new Acknowledgement("out", EventId.ZERO), Optional.empty()));
         messages.add(new Local.MarkSnapshot(2));
         messages.add(new Local.Activate(5));
-        messages.add(new Local.GroupRelease(2, TypeShape.FORMAT, TypeShape.NONE, List.of("r3")));
+        messages.add(
+                new Local.GroupRelease(2, Feature.OLDEST_FORMAT, TypeShape.NONE, List.of("r3")));
         messages.add(new Local.Promote());
         messages.add(new Local.LocalReplicaFailed(new Failure.Transient("away")));
         messages.add(new Local.Read(2));
@@ -259,7 +261,7 @@ public final class Samples {
                 new Content.SnapshotMarker(),
                 new Content.OpenSession(new SessionLimits(1_000, 2, 3, 4), false),
                 new Content.CloseSession(EntryId.of(1, 2)),
-                entry("1/1").content(),
+                entry("1/2").content(),
                 new Content.Decided(
                         List.of(Payload.utf8("x")),
                         Payload.utf8("y"),

@@ -43,9 +43,4 @@ public record Acknowledgement(
     public static Acknowledgement dead(String outbox, EventId event, DeadLetter.Cause cause) {
         return new Acknowledgement(outbox, event, false, Kind.DEAD, cause);
     }
-
-    /** The same without {@link #written}. */
-    Acknowledgement untracked() {
-        return new Acknowledgement(outbox, upTo, false, kind, cause);
-    }
 }

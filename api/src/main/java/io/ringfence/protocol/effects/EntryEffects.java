@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
  * @param scheduled each replaces the timer with its key
  * @param outboxes each gets all events of the entry
  * @param origin makes the keys of these events unique across groups; 0 if they have none
- * @param sent the commands for partitions; only with {@link Feature#MESSAGES}
+ * @param sent the commands for partitions
  * @param cancelledOwner cancels each timer whose key has this text before its last {@code #}, like
- *     {@code cancelled}; only with {@link Feature#CANCELLED_OWNERS}
+ *     {@code cancelled}
  */
 public record EntryEffects(
         Optional<String> fired,
@@ -121,9 +121,6 @@ public record EntryEffects(
      * These effects as an entry in that data format records them, from a leader with that origin.
      */
     public EntryEffects in(int format, long leaderOrigin) {
-        if (!Feature.TRACKING.isActive(format)) {
-            return acknowledged.map(a -> acknowledging(a.untracked())).orElse(this);
-        }
         List<Sent> recorded =
                 sent.isEmpty() || Feature.MESSAGE_PAIRS.isActive(format)
                         ? sent

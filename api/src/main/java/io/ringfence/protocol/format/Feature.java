@@ -46,6 +46,9 @@ public enum Feature {
     /** An entry counts as large as the heap that its changes take, if that is more (ADR 0063). */
     CHANGE_BYTES(6);
 
+    /** A group in an older data format is only replayed, until its leader has converted it. */
+    public static final int OLDEST_FORMAT = 5;
+
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;
 

@@ -9,7 +9,6 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.StateUnavailable;
-import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -122,8 +121,8 @@ final class EntityReads<C> implements ReadAhead<C> {
     }
 
     @Override
-    public boolean hasTimersByKey(int format) {
-        return Feature.TIMERS_BY_KEY.isActive(format);
+    public boolean hasTimersByKey() {
+        return true;
     }
 
     @Override

@@ -44,7 +44,7 @@ final class CommandDecoder implements SpeculativeState {
     }
 
     @Override
-    public Prepared decide(Entry command, int version, int format) {
+    public Prepared decide(Entry command, int version) {
 
         Content.Command c = (Content.Command) command.content();
         try {
@@ -92,7 +92,7 @@ final class CommandDecoder implements SpeculativeState {
     }
 
     @Override
-    public Growth growth(Payload command, Prepared decided, int format) {
+    public Growth growth(Payload command, Prepared decided) {
         return decided.entry().content() instanceof Content.Command
                 ? DeclaredGrowth.of(machine, command, errors)
                 : Growth.NONE;

@@ -101,7 +101,7 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public boolean isLoaded(S state, Payload command, int format) {
+    public boolean isLoaded(S state, Payload command) {
         return reads.isLoaded(state, command);
     }
 
@@ -111,18 +111,17 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public boolean hasTimersByKey(int format) {
-        return reads.hasTimersByKey(format);
+    public boolean hasTimersByKey() {
+        return reads.hasTimersByKey();
     }
 
     @Override
-    public List<ScheduledTimer> timersOf(
-            S state, Payload command, int format, PendingEffects heap) {
+    public List<ScheduledTimer> timersOf(S state, Payload command, PendingEffects heap) {
         return reads.timersOf(state, command, heap);
     }
 
     @Override
-    public Optional<String> keyOfWaiting(Payload command, int format) {
+    public Optional<String> keyOfWaiting(Payload command) {
         return reads.keyOf(command);
     }
 
@@ -137,7 +136,7 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public EncodedDecision<S> postponed(S state, ScheduledTimer later, int format) {
+    public EncodedDecision<S> postponed(S state, ScheduledTimer later) {
         return shared.storage().postponed(state, later);
     }
 
@@ -147,7 +146,7 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public EncodedDecision<S> decide(S state, Entry command, int version, int format) {
+    public EncodedDecision<S> decide(S state, Entry command, int version) {
         Payload payload = ((Content.Command) command.content()).payload();
 
         C decoded = reads.take(payload).orElse(null);
@@ -228,7 +227,7 @@ public record EventDecider<S, C>(
 
     @Override
     public EncodedDecision<S> onTimer(
-            S state, String key, EntryId id, long stampMillis, int version, int format) {
+            S state, String key, EntryId id, long stampMillis, int version) {
         long begun = metrics.deciding();
         try {
             return limited(
@@ -255,12 +254,12 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public Growth declaredGrowth(Payload command, int format) {
+    public Growth declaredGrowth(Payload command) {
         return DeclaredGrowth.of(machine, command, errors());
     }
 
     @Override
-    public Optional<Integer> otherPartition(Payload command, int format) {
+    public Optional<Integer> otherPartition(Payload command) {
         try {
             return machine.otherPartition(command);
         } catch (Throwable e) {
@@ -270,7 +269,7 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public Optional<String> keyOf(Payload command, int format) {
+    public Optional<String> keyOf(Payload command) {
         byte[] bytes = command.toByteArray();
         try {
             Optional<String> named = machine.hooks().addressee(bytes);
@@ -283,7 +282,7 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public long pairOfHandler(Payload published, Payload command, int format) {
+    public long pairOfHandler(Payload published, Payload command) {
         try {
             return machine.pairOfHandler(published, command);
         } catch (Throwable e) {
@@ -294,7 +293,7 @@ public record EventDecider<S, C>(
 
     /** Finding the key has decoded the command. Its receiver takes no larger message. */
     @Override
-    public Payload addressed(Payload command, int format) {
+    public Payload addressed(Payload command) {
         byte[] bytes = command.toByteArray();
         C decoded = machine.codec().decodeCommand(bytes);
         Payload message = Payload.wrap(machine.hooks().addressed(decoded, bytes));
@@ -336,7 +335,7 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public Optional<String> unreadable(EncodedDecision<S> decision, int format) {
+    public Optional<String> unreadable(EncodedDecision<S> decision) {
         if (types.readers().shapes().isEmpty()) return Optional.empty();
         try {
             return types.of(decision, machine);
@@ -365,17 +364,12 @@ public record EventDecider<S, C>(
         return shared.effects().limits();
     }
 
-    @Override
-    public boolean usesEffects() {
-        return shared.effects().areUsed();
-    }
-
     private MachineErrors errors() {
         return shared.errors();
     }
 
     @Override
-    public Payload published(Payload event, int format) {
+    public Payload published(Payload event) {
         return machine.published(event);
     }
 

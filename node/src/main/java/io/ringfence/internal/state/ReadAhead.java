@@ -28,7 +28,7 @@ public interface ReadAhead<C> {
     }
 
     /** See {@code DecidingState.Decider.hasTimersByKey}. */
-    default boolean hasTimersByKey(int format) {
+    default boolean hasTimersByKey() {
         return false;
     }
 

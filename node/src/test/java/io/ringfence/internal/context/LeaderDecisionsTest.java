@@ -23,7 +23,7 @@ class LeaderDecisionsTest {
 
     private static DecidingState<String> state(String state) {
         return new DecidingState<>(
-                (now, command, version, format) -> EncodedDecision.refused("no", now),
+                (now, command, version) -> EncodedDecision.refused("no", now),
                 state,
                 Sessions.NONE,
                 0,
@@ -65,8 +65,8 @@ class LeaderDecisionsTest {
         SpeculativeState reads =
                 Contexts.of(AtomicCounter.machine()).decisions().fixedState().orElseThrow();
         Entry command = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("draw")));
-        assertThat(reads.decide(command, 0, 0).entry()).isSameAs(command);
-        Entry refused = reads.decide(command, 1, 0).entry();
+
+        Entry refused = reads.decide(command, 1).entry();
         assertThat(refused.id()).isEqualTo(command.id());
         assertThat(((Content.Decided) refused.content()).refusal().orElseThrow())
                 .startsWith("the release on the leader's node cannot read this command (")

@@ -65,14 +65,14 @@ class EntityDecisionsTest {
 
     private EntityMap after(EntityMap state, Object command) {
         Entry entry = Entry.of(AT, 0, new Content.Command(encoded(command)));
-        return decider.decide(state, entry, 1, FORMAT).after();
+        return decider.decide(state, entry, 1).after();
     }
 
     @Test
     void aFailedReadIsNoDecision() {
         assertThatThrownBy(() -> after(withoutFile, new Shop.Stock.Add("tea", 1)))
                 .isInstanceOf(StateUnavailable.class);
-        assertThatThrownBy(() -> decider.onTimer(withoutFile, "order/1#expiry", AT, 0, 1, FORMAT))
+        assertThatThrownBy(() -> decider.onTimer(withoutFile, "order/1#expiry", AT, 0, 1))
                 .isInstanceOf(StateUnavailable.class);
     }
 
@@ -98,7 +98,7 @@ class EntityDecisionsTest {
         var driver = new MachineDriver<>(shop, 4);
         Payload move = encoded(new Shop.Order.Move("1", Shop.Order.Status.FILLED));
         EncodedDecision<EntityMap> moved =
-                decider.decide(shop.empty(), Entry.of(AT, 0, new Content.Command(move)), 1, FORMAT);
+                decider.decide(shop.empty(), Entry.of(AT, 0, new Content.Command(move)), 1);
         driver.apply(driver.next(Content.Decided.of(moved.events(), moved.effects())));
         PendingEffects before = driver.machine().content().effects();
 
@@ -121,7 +121,7 @@ class EntityDecisionsTest {
                 new EventDecider<>(shop, 200, GroupMetrics.none().replica(), Contexts.of(shop), 0);
         Entry close = Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Close("1"))));
 
-        var decision = tight.decide(placed, close, 1, FORMAT);
+        var decision = tight.decide(placed, close, 1);
 
         assertThat(decision.refusal()).isEmpty();
         assertThat(shop.fold(placed, shop.decode(decision.events())).get("order/1")).isNull();
@@ -135,18 +135,16 @@ class EntityDecisionsTest {
                         orders, 1_000, GroupMetrics.none().replica(), Contexts.of(orders), 0);
         Entry place =
                 Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Place("1", "tea", 1))));
-        Payload sent =
-                decider.decide(shop.empty(), place, 1, FORMAT).effects().sent().get(0).command();
-        Payload forwarded = decider.addressed(encoded(new Shop.Stock.Add("tea", 1)), FORMAT);
+        Payload sent = decider.decide(shop.empty(), place, 1).effects().sent().get(0).command();
+        Payload forwarded = decider.addressed(encoded(new Shop.Stock.Add("tea", 1)));
 
         for (Payload message : List.of(sent, forwarded)) {
             Entry received = Entry.of(AT, 0, new Content.Command(message));
-            assertThat(earlier.decide(orders.empty(), received, 1, FORMAT).awaitsUpgrade())
-                    .isTrue();
-            assertThat(earlier.keyOf(message, FORMAT)).contains("stock/tea");
+            assertThat(earlier.decide(orders.empty(), received, 1).awaitsUpgrade()).isTrue();
+            assertThat(earlier.keyOf(message)).contains("stock/tea");
         }
         assertThat(
-                        earlier.onTimer(orders.empty(), "stock/tea#count", AT, 0, 1, FORMAT)
+                        earlier.onTimer(orders.empty(), "stock/tea#count", AT, 0, 1)
                                 .refusal()
                                 .orElseThrow())
                 .contains("stock/tea needs a later release");
@@ -156,13 +154,13 @@ class EntityDecisionsTest {
     void theMessagesOfAnEntityAndTheCommandsForItsEventsHaveOnePair() {
         Entry place =
                 Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Place("1", "tea", 1))));
-        EncodedDecision<EntityMap> placed = decider.decide(shop.empty(), place, 1, FORMAT);
-        Payload event = decider.published(placed.events().get(0), FORMAT);
+        EncodedDecision<EntityMap> placed = decider.decide(shop.empty(), place, 1);
+        Payload event = decider.published(placed.events().get(0));
         Payload command = encoded(new Shop.Stock.Add("tea", 1));
 
         assertThat(placed.effects().sent().get(0).pair())
                 .isEqualTo(Partition.pair("order/1", "stock/tea"))
-                .isEqualTo(decider.pairOfHandler(event, command, FORMAT));
+                .isEqualTo(decider.pairOfHandler(event, command));
     }
 
     @Test

@@ -25,11 +25,9 @@ final class MachineDriver<S, C, R> {
     private static final EntryId SESSION = EntryId.of(1, 2);
 
     private final Machine<S, C, R> machine;
-    private final int format;
 
     MachineDriver(StateMachine<S, C, R> stateMachine, int format) {
         this.machine = Machines.of(stateMachine, BYTES_MAX);
-        this.format = format;
         machine.apply(next(new Content.VersionRaised(1, format)));
         machine.apply(
                 next(new Content.OpenSession(new SessionLimits(100, 1, 100, BYTES_MAX), false)));
@@ -62,7 +60,7 @@ final class MachineDriver<S, C, R> {
                 machine.speculativeState(BYTES_MAX, GroupMetrics.none().replica())
                         .or(() -> Contexts.of(machine.stateMachine()).decisions().fixedState())
                         .orElseThrow();
-        return leader.decide(command, 1, format).entry();
+        return leader.decide(command, 1).entry();
     }
 
     /** The entry as it arrives on another node: only its bytes. */

@@ -117,7 +117,7 @@ class MachineStepsTest {
     private Outcome<Payload> submit(String command) {
         Optional<InSession> numbered = Optional.of(new InSession(session, ++sequence, sequence));
         Entry entry = next(new Content.Command(json(command), numbered));
-        return append(leader.decide(entry, 1, Feature.HIGHEST_FORMAT)).orElseThrow();
+        return append(leader.decide(entry, 1)).orElseThrow();
     }
 
     private static Payload json(String text) {

@@ -4,7 +4,6 @@ import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.CloseSession;
@@ -46,12 +45,7 @@ final class LeaderAdmission {
         Log log = step.replication().log();
         Content.SnapshotMarker marker =
                 new Content.SnapshotMarker(m.purgesUpTo().min(log.lastId().index()));
-        if (marker.purges() && !Feature.PURGES.isActive(log.format())) {
-            String needed = "a purge needs data format " + Feature.PURGES.format();
-            step.act(new LeaderAction.Reject(m.request(), new Rejection.Failed(needed)));
-        } else {
-            append(step, m.request(), marker);
-        }
+        append(step, m.request(), marker);
     }
 
     private void propose(LeaderStep step, long request, Content content) {

@@ -112,7 +112,7 @@ final class LeaderClock {
     }
 
     /**
-     * Sets the clock of a new leader, and appends its no-op entry. That entry has only the time
+     * Sets the clock of a new leader, and appends its first entry. That entry has only the time
      * that elapsed, and a step follows in an entry of its own. If the leader fails between the two,
      * its successor finds the same difference, and appends the step.
      */
@@ -123,8 +123,9 @@ final class LeaderClock {
                 agreedMillis(step.state(), wallMillis(step.state(), Long.MAX_VALUE)).orElseThrow();
         long gap = rules.catchUpMillis(Math.max(0, agreed - log.stampMillis()));
         long elapsed = elapsedMillis(step, gap);
-        advance(step, rules.recordsSteps(log) ? elapsed : Math.max(elapsed, gap));
-        entries.append(step, new Content.NoOp());
+        boolean recorded = recordsSteps(step) || (rules.recordsSteps() && entries.converts(step));
+        advance(step, recorded ? elapsed : Math.max(elapsed, gap));
+        entries.appendFirst(step);
         catchUpWith(step, agreed);
     }
 
@@ -171,23 +172,20 @@ final class LeaderClock {
         if (lag <= LAG_MILLIS_MAX) return;
         long millis = rules.catchUpMillis(lag);
         advance(step, millis);
-        boolean recorded = rules.recordsSteps(step.replication().log());
-        if (recorded) {
-            entries.append(step, new Content.ClockStep(millis));
-            step.appended();
-        }
-        String effect =
-                recorded
-                        ? "leases and sessions do not count the step"
-                        : "leases and sessions count the step until data format "
-                                + Feature.CLOCK_STEPS.format()
-                                + " is active";
+        if (!recordsSteps(step)) return;
+        entries.append(step, new Content.ClockStep(millis));
+        step.appended();
         step.act(
                 new LeaderAction.Report(
                         "the replicated clock was stepped forwards by "
                                 + ClockReport.span(millis)
-                                + " to the agreed time: "
-                                + effect));
+                                + " to the agreed time: leases and sessions do not count the"
+                                + " step"));
+    }
+
+    /** A new group that waits for its data format has no leases or sessions yet. */
+    private boolean recordsSteps(LeaderStep step) {
+        return rules.recordsSteps() && step.replication().log().format() >= Feature.OLDEST_FORMAT;
     }
 
     /**

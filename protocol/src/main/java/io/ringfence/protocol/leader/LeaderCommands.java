@@ -12,9 +12,7 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Freeze;
-import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.ScheduledTimer;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.DeferredRequests.Request;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -47,14 +45,13 @@ final class LeaderCommands {
 
     private final SafetyRules rules;
     private final LeaderAdmission admission;
-    private final LeaderEntries entries;
+
     private final LeaderGrowth growth;
 
-    LeaderCommands(SafetyRules rules, LeaderAdmission admission, LeaderEntries entries) {
+    LeaderCommands(SafetyRules rules, LeaderAdmission admission) {
         this.rules = rules;
         this.growth = new LeaderGrowth(rules);
         this.admission = admission;
-        this.entries = entries;
     }
 
     void onPropose(LeaderStep step, Propose m) {
@@ -260,16 +257,13 @@ final class LeaderCommands {
             step.act(new LeaderAction.Reject(m.request(), overloaded(step, early.get())));
             return;
         }
-        // An earlier build would apply the entry without its metadata.
-        Metadata metadata =
-                Feature.METADATA.isActive(r.log().format()) ? m.metadata() : Metadata.NONE;
         Entry command =
                 Entry.of(
                         nextId(step),
                         stamp,
-                        new Content.Command(m.payload(), m.session(), metadata));
+                        new Content.Command(m.payload(), m.session(), m.metadata()));
         SpeculativeState.Prepared prepared =
-                r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
+                r.ahead().orElseThrow().decide(command, r.log().version());
         Optional<Rejection> full = prepared.rejection();
         if (full.isEmpty()) full = frozen(step, prepared);
         if (full.isEmpty()) full = growth.rejection(step, m, prepared);
@@ -278,25 +272,12 @@ final class LeaderCommands {
             step.act(new LeaderAction.Reject(m.request(), full.get()));
             return;
         }
-        if (!Feature.EFFECTS.isActive(r.log().format()) && hasEffects(prepared.entry())) {
-            if (entries.activateEffects(step)) {
-                // Activating the data format took the command's entry id, so decide again.
-                propose(step, m, now(step));
-            } else {
-                Rejection why = Rejection.Overloaded.ofUpgrade(LeaderVersions.withoutEffects(step));
-                step.act(new LeaderAction.Reject(m.request(), why));
-            }
-            return;
-        }
         append(step, prepared);
         step.act(new LeaderAction.Accept(m.request(), command.id()));
     }
 
     /** Why a message has to wait for an upgrade of this partition. */
     private static Optional<String> whyEarly(Log log, Envelope message) {
-        if (!Feature.MESSAGES.isActive(log.format())) {
-            return Optional.of("messages need data format " + Feature.MESSAGES.format());
-        }
         if (log.version() >= message.version()) return Optional.empty();
         return Optional.of(
                 "the sender uses state machine version "
@@ -376,11 +357,8 @@ final class LeaderCommands {
     }
 
     private static Optional<String> whyInvalid(Replication r, Acknowledgement a) {
-        if (deciding(r).isEmpty() || !Feature.EFFECTS.isActive(r.log().format())) {
+        if (deciding(r).isEmpty()) {
             return Optional.of("this group has no outboxes");
-        }
-        if (a.kind() != Kind.UP_TO && !Feature.DEAD_LETTERS.isActive(r.log().format())) {
-            return Optional.of("dead letters need data format " + Feature.DEAD_LETTERS.format());
         }
         boolean ofLetter = a.kind() == Kind.RETRY || a.kind() == Kind.DROP;
         if (ofLetter

@@ -5,8 +5,6 @@ import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
-import io.ringfence.protocol.Program;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -17,49 +15,62 @@ import java.util.Optional;
 final class LeaderEntries {
     private final SafetyRules rules;
     private final LeaderSnapshots snapshots;
+    private final LeaderReadiness readiness;
 
-    LeaderEntries(SafetyRules rules, LeaderSnapshots snapshots) {
+    LeaderEntries(SafetyRules rules, LeaderSnapshots snapshots, LeaderReadiness readiness) {
         this.rules = rules;
         this.snapshots = snapshots;
+        this.readiness = readiness;
+    }
+
+    /**
+     * Appends the first entry of the epoch. In a log of an older data format that entry is the
+     * conversion, which waits for no member and no operator. The snapshot of the marker after it
+     * replaces the old data.
+     */
+    void appendFirst(LeaderStep step) {
+        Log log = step.replication().log();
+        if (!converts(step)) {
+            append(step, new Content.NoOp());
+            return;
+        }
+        // Without a snapshot all replicas have replayed the whole log, and have the original order.
+        boolean reorders =
+                log.format() == 0 && !LeaderVersions.isNew(log) && snapshots.mayExist(step);
+        append(step, Content.VersionRaised.converting(log, reorders));
+        if (!LeaderVersions.isNew(log)) append(step, new Content.SnapshotMarker());
+    }
+
+    /**
+     * A new group takes its members' release if that is known. An event-sourced one waits for it.
+     */
+    boolean converts(LeaderStep step) {
+        Log log = step.replication().log();
+        if (rules.runsIn(log.format())) return false;
+        if (!LeaderVersions.isNew(log)) return true;
+        Content.VersionRaised least = Content.VersionRaised.converting(log, false);
+        return readiness.initialState().isPresent()
+                && LeaderVersions.next(rules, step).orElse(least).equals(least);
     }
 
     /** Activates what all members support, unless that is left to an operator. */
     void raiseVersion(LeaderStep step) {
-        if (awaitsOperator(step)) LeaderTypes.updateReaders(rules, step);
-        else activate(step);
-    }
-
-    private boolean awaitsOperator(LeaderStep step) {
-        return rules.leavesToOperator(LeaderVersions.awaitsOperator(step));
+        if (rules.leavesToOperator(LeaderVersions.awaitsOperator(step))) {
+            LeaderTypes.updateReaders(rules, step);
+        } else activate(step);
     }
 
     /** Returns the entry that activates what all members support; empty if that is active. */
     Optional<EntryId> activate(LeaderStep step) {
-        Optional<EntryId> entry = raiseVersion(step, LeaderVersions.wantedFormat(step));
+        boolean first = !rules.runsIn(step.replication().log().format());
+        Optional<EntryId> entry =
+                LeaderVersions.next(rules, step).map(raised -> append(step, raised));
+        if (entry.isPresent()) {
+            step.appended();
+            if (first) readiness.start(step);
+        }
         LeaderTypes.updateReaders(rules, step);
         return entry;
-    }
-
-    /** False while some member has not reported the data format of timers and outboxes. */
-    boolean activateEffects(LeaderStep step) {
-        if (!Feature.EFFECTS.isActive(LeaderVersions.lowest(step, Program::format))) return false;
-        if (awaitsOperator(step)) return false;
-        raiseVersion(step, Feature.EFFECTS.format());
-        return Feature.EFFECTS.isActive(step.replication().log().format());
-    }
-
-    private Optional<EntryId> raiseVersion(LeaderStep step, int formatMax) {
-        Optional<Content.VersionRaised> raised =
-                LeaderVersions.next(rules, step, snapshots, formatMax);
-        if (raised.isEmpty()) return Optional.empty();
-        Log before = step.replication().log();
-        boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));
-        EntryId id = append(step, raised.get());
-        // A command that could not be decoded before the first version was activated has failed. A
-        // later release might decode it, so force a snapshot, after which its replicas start.
-        if (first) append(step, new Content.SnapshotMarker());
-        step.appended();
-        return Optional.of(id);
     }
 
     EntryId append(LeaderStep step, Content content) {

@@ -47,7 +47,7 @@ final class LeaderGrowth {
     Optional<String> refusal(LeaderStep step, Payload command, SpeculativeState.Prepared prepared) {
         Replication r = step.replication();
         SpeculativeState ahead = r.ahead().orElseThrow();
-        Supplier<Growth> growth = () -> ahead.growth(command, prepared, r.log().format());
+        Supplier<Growth> growth = () -> ahead.growth(command, prepared);
         if (!(ahead instanceof DecidingState<?> before
                 && prepared.after() instanceof DecidingState<?> after)) {
             return refusal(step, growth);
@@ -76,11 +76,11 @@ final class LeaderGrowth {
     /** A command that is declared to add nothing passes also on a full disk. */
     private Growth ofUpdate(
             LeaderStep step, Growth found, DecidingState<?> before, Payload command) {
-        int format = step.replication().log().format();
+
         boolean takesDisk =
                 found == Growth.NONE
                         && GroupHeap.of(step.state()).reading().disk().isPresent()
-                        && before.machine().declaredGrowth(command, format) != Growth.NONE;
+                        && before.machine().declaredGrowth(command) != Growth.NONE;
         return takesDisk ? rules.growthOfUpdateOnFullDisk() : found;
     }
 

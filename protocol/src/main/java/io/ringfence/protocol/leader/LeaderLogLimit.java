@@ -6,6 +6,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.replica.SafetyRules;
@@ -178,13 +179,17 @@ final class LeaderLogLimit {
 
     /**
      * Whether the replica may be sent its next entries. Beyond its limit it gets them only while
-     * nothing commits without it, or while it has to catch up in order to get a vote.
+     * nothing commits without it, while it has to catch up in order to get a vote, or while it
+     * lacks the conversion, before which it takes no snapshot.
      */
     static boolean maySend(LeaderStep step, Progress p) {
-        long sentBytes = step.replication().log().totalBytes(Index.of(p.next().value() - 1));
+        Log log = step.replication().log();
+        Index sent = Index.of(p.next().value() - 1);
+        long sentBytes = log.totalBytes(sent);
         long extraBytes = seeksVote(step, p) ? p.room().limit().highBytes() : 0;
         return p.room().freeBytes(sentBytes) + extraBytes > 0
                 || p.replica().equals(step.localReplica())
+                || log.format(sent) < Feature.OLDEST_FORMAT
                 || LeaderStall.stalledMillis(step) >= step.settings().retransmitMillis();
     }
 

@@ -1,7 +1,10 @@
 package io.ringfence.protocol.leader;
 
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.MachineMessage.StateTaken;
 import io.ringfence.protocol.replica.SafetyRules;
@@ -25,16 +28,22 @@ final class LeaderReadiness {
         return initialState;
     }
 
-    /** Called after the no-op entry is appended. */
+    /**
+     * Called after the first entry of the epoch is appended, and after a new group's activation.
+     */
     void start(LeaderStep step) {
         Replication r = step.replication();
+        if (!rules.runsIn(r.log().format())) return;
         if (initialState.isEmpty()) requestState(step);
         else if (rules.mayServe(r.fence(), r.commitIndex())) serve(step);
     }
 
-    private static void requestState(LeaderStep step) {
-        Replication r = step.replication();
-        step.act(new LeaderAction.TakeState(r.log().idAt(r.fence()).orElseThrow()));
+    /** A new group has its data format only after the no-op entry. */
+    private void requestState(LeaderStep step) {
+        Log log = step.replication().log();
+        Index fence = step.replication().fence();
+        EntryId at = rules.runsIn(log.format(fence)) ? log.idAt(fence).orElseThrow() : log.lastId();
+        step.act(new LeaderAction.TakeState(at));
     }
 
     void onStateTaken(LeaderStep step, StateTaken m) {
@@ -47,6 +56,7 @@ final class LeaderReadiness {
             requestState(step);
             return;
         }
+        if (!rules.runsIn(r.log().format(m.at().index()))) return;
         step.become(r.ahead(m.at(), m.state()));
         serveIfReady(step);
     }
@@ -64,7 +74,7 @@ final class LeaderReadiness {
         Optional<String> obstacle = LeaderVersions.obstacle(step, here);
         if (obstacle.isPresent()) {
             waitOrHandOver(step, obstacle.get());
-        } else if (initialState.isEmpty() && r.log().version() == 0) {
+        } else if (!rules.runsIn(r.log().format(r.commitIndex()))) {
             waitFor(step, LeaderVersions.missingVersions(step));
         } else if (here.heap().reading().measuring()) {
             // Otherwise each restart of a full node would let the state grow further (ADR 0062).

@@ -63,7 +63,7 @@ final class LeaderReplication {
         this.readiness = readiness;
     }
 
-    /** Opens a stream to every replica and appends the no-op entry (Raft §5.4.2). */
+    /** Opens a stream to every replica and appends the first entry of the epoch (Raft §5.4.2). */
     void start(LeaderStep step, Founding group, Log adopted, Index commit, History history) {
         LeaderState s = step.state();
         SortedMap<ReplicaId, Progress> progress = new TreeMap<>();
@@ -99,9 +99,9 @@ final class LeaderReplication {
         step.become(step.election().adopted());
         step.publish(new ServingState.NotServing("fencing epoch " + s.term()), s.retryState());
         clock.start(step);
-        entries.raiseVersion(step);
         for (Progress p : progress.values()) streams.open(step, p);
         readiness.start(step);
+        entries.raiseVersion(step);
     }
 
     void onChangeMembers(LeaderStep step, ChangeMembers m) {

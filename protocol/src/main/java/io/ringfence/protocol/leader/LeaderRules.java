@@ -89,12 +89,12 @@ public final class LeaderRules {
         LeaderSnapshots snapshots = new LeaderSnapshots(rules, settings, skipping);
         this.readiness = new LeaderReadiness(rules, ahead);
         LeaderMembers members = new LeaderMembers(rules, reads);
-        LeaderEntries entries = new LeaderEntries(rules, snapshots);
+        LeaderEntries entries = new LeaderEntries(rules, snapshots, readiness);
         this.clock = new LeaderClock(rules, entries);
         this.replication =
                 new LeaderReplication(rules, reads, snapshots, readiness, members, entries);
         this.admission = new LeaderAdmission(rules, snapshots, entries, members);
-        this.commands = new LeaderCommands(rules, admission, entries);
+        this.commands = new LeaderCommands(rules, admission);
         this.activation = new LeaderActivation(admission, entries, reads);
         this.recovery = new LeaderRecovery(rules, replication);
         this.election = new LeaderElection(rules, recovery);

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.replica.SafetyRules;
@@ -29,36 +30,33 @@ final class LeaderVersions {
     private LeaderVersions() {}
 
     /** The entry to append; empty unless all members support something that is not active. */
-    static Optional<Content.VersionRaised> next(
-            SafetyRules rules, LeaderStep step, LeaderSnapshots snapshots, int formatMax) {
+    static Optional<Content.VersionRaised> next(SafetyRules rules, LeaderStep step) {
         Log log = step.replication().log();
         Program common =
                 step.state()
                         .groupRelease()
                         .map(group -> followed(step, group))
-                        .orElseGet(() -> common(rules, step, formatMax));
+                        .orElseGet(() -> common(rules, step));
         int version = Math.max(log.version(), common.version());
         int format = Math.max(log.format(), common.format());
-        TypeShape shape = Feature.SHAPES.isActive(common.format()) ? common.shape() : log.shape();
+        TypeShape shape = rules.runsIn(common.format()) ? common.shape() : log.shape();
         boolean other =
                 version > log.version() || format > log.format() || !shape.hasTypesOf(log.shape());
-        if (!other || version == 0) return Optional.empty();
-        // Without a snapshot all replicas have replayed the whole log, and have the original order.
-        boolean reorders = log.format() == 0 && format > 0 && snapshots.mayExist(step);
+        if (!other || version == 0 || !rules.runsIn(format)) return Optional.empty();
         // A partition may skip a shape, so it takes the defaults that its group has stored.
         boolean taken = step.state().groupRelease().isPresent();
         return Optional.of(
                 new Content.VersionRaised(
                         version,
                         format,
-                        reorders,
+                        false,
                         taken
                                 ? TypeComparison.followed(shape, log.shape())
                                 : TypeComparison.activated(shape, log.shape())));
     }
 
     /** What all members support. */
-    private static Program common(SafetyRules rules, LeaderStep step, int formatMax) {
+    private static Program common(SafetyRules rules, LeaderStep step) {
         TypeShape own = own(step).shape();
         int alike = members(step, p -> p.shape().hasTypesOf(own)).size();
         boolean agreed =
@@ -68,7 +66,7 @@ final class LeaderVersions {
         return new Program(
                 false,
                 lowest(step, Program::version),
-                Math.min(formatMax, lowest(step, Program::format)),
+                Math.min(Feature.HIGHEST_FORMAT, lowest(step, Program::format)),
                 agreed ? own : LeaderTypes.duringRollout(step),
                 false);
     }
@@ -87,19 +85,22 @@ final class LeaderVersions {
         return new Program(false, group.version(), group.format(), shape, false);
     }
 
-    /**
-     * A new group has no earlier release to go back to, and a partition follows its group. Without
-     * a version, an event-sourced group could not even serve the operator's request.
-     */
+    /** A new group has no earlier release to go back to, and a partition follows its group. */
     static boolean awaitsOperator(LeaderStep step) {
-        if (!isManual(step) || step.state().groupRelease().isPresent()) return false;
-        Replication r = step.replication();
-        Log log = r.log();
-        if (log.version() > 0) return true;
-        if (r.ahead().isEmpty() || LeaderCommands.deciding(r).isPresent()) return false;
-        return !log.base().equals(EntryId.ZERO)
-                || log.range(Index.of(1), log.lastId().index()).stream()
-                        .anyMatch(entry -> entry.content() instanceof Content.Command);
+        return isManual(step)
+                && step.state().groupRelease().isEmpty()
+                && !isNew(step.replication().log());
+    }
+
+    /** Whether the log has only no-op entries, after the conversion of an empty log at most. */
+    static boolean isNew(Log log) {
+        if (!log.base().equals(EntryId.ZERO)) return false;
+        Content least = Content.VersionRaised.converting(Log.EMPTY, false);
+        for (Entry entry : log.range(Index.of(1), log.lastId().index())) {
+            boolean converts = entry.index().value() == 1 && entry.content().equals(least);
+            if (!converts && !(entry.content() instanceof Content.NoOp)) return false;
+        }
+        return true;
     }
 
     static boolean isManual(LeaderStep step) {
@@ -120,30 +121,6 @@ final class LeaderVersions {
         return names;
     }
 
-    /**
-     * Every group needs the data format of clock steps. While a member lacks it, a group that uses
-     * neither timers nor outboxes stays in the format before theirs, as under an earlier leader.
-     */
-    static int wantedFormat(LeaderStep step) {
-        int known = Math.min(lowest(step, Program::format), Feature.HIGHEST_FORMAT);
-        if (Feature.CLOCK_STEPS.isActive(known)) return known;
-        boolean effects =
-                LeaderCommands.deciding(step.replication())
-                        .filter(state -> state.machine().usesEffects())
-                        .isPresent();
-        return effects ? Feature.EFFECTS.format() : Feature.ORDERED_JSON.format();
-    }
-
-    /** Why a decision cannot have timers or outboxes yet. */
-    static String withoutEffects(LeaderStep step) {
-        List<String> missing = members(step, p -> !Feature.EFFECTS.isActive(p.format()));
-        return "timers and outboxes need data format "
-                + Feature.EFFECTS.format()
-                + ", which is activated once all members are connected and run a Ringfence that"
-                + " supports it; waiting for "
-                + (missing.isEmpty() ? "ringfence activate" : String.join(", ", missing));
-    }
-
     /** A member whose stream was closed may be rolling back to an earlier release. */
     static Program reported(LeaderStep step, ReplicaId member) {
         Progress p = step.replication().progress().get(member);
@@ -151,7 +128,7 @@ final class LeaderVersions {
         return closed ? Program.VOTER : p.program();
     }
 
-    static int lowest(LeaderStep step, ToIntFunction<Program> known) {
+    private static int lowest(LeaderStep step, ToIntFunction<Program> known) {
         int lowest = Integer.MAX_VALUE;
         for (ReplicaId member : step.members().all()) {
             lowest = Math.min(lowest, known.applyAsInt(reported(step, member)));
@@ -179,11 +156,6 @@ final class LeaderVersions {
     private static Optional<String> unknownFormat(Log log, Progress p) {
         int known = p.program().format();
         if (known >= log.format()) return Optional.empty();
-        // A build that is older than data formats refuses the entry that activates one. A replica
-        // that stored that entry and reports no format has a built-in state machine, and can serve
-        // in the formats that change nothing for it.
-        boolean builtIn = known == 0 && log.format(p.match()) == log.format();
-        if (builtIn && !Feature.CLOCK_STEPS.isActive(log.format())) return Optional.empty();
         return Optional.of(
                 p.replica()
                         + " supports data formats up to "
@@ -193,9 +165,9 @@ final class LeaderVersions {
                         + ": upgrade Ringfence on that node");
     }
 
-    /** A status message that lists the members that block the first version. */
+    /** Why a new group has no version yet. */
     static String missingVersions(LeaderStep step) {
-        List<String> silent = members(step, p -> p.version() == 0);
+        List<String> silent = members(step, p -> p.format() < Feature.OLDEST_FORMAT);
         if (silent.isEmpty()) {
             return "the first version is not active yet: " + LeaderTypes.remedy(step);
         }

@@ -144,10 +144,12 @@ public sealed interface Content {
             if (reorders && format == 0) {
                 throw new IllegalArgumentException("only a new data format reorders the state");
             }
-            if (!shape.isEmpty() && !Feature.SHAPES.isActive(format)) {
-                throw new IllegalArgumentException(
-                        "a shape needs data format " + Feature.SHAPES.format());
-            }
+        }
+
+        /** Takes a log of an older data format to the oldest one that runs. Version 0 acts as 1. */
+        public static VersionRaised converting(Log log, boolean reorders) {
+            return new VersionRaised(
+                    Math.max(1, log.version()), Feature.OLDEST_FORMAT, reorders, log.shape());
         }
 
         /** Without a shape. */
@@ -173,8 +175,7 @@ public sealed interface Content {
 
     /**
      * A step of the replicated clock: that much of the time since the previous entry did not
-     * elapse. The entry's stamp includes the step, so steady time does not jump. Needs {@link
-     * Feature#CLOCK_STEPS}.
+     * elapse. The entry's stamp includes the step, so steady time does not jump.
      */
     record ClockStep(long millis) implements Content {
         public ClockStep {
@@ -188,10 +189,10 @@ public sealed interface Content {
     /**
      * Triggers a snapshot at this entry, at an operator's request.
      *
-     * @param purgesUpTo zero for a plain marker; any other needs {@link Feature#PURGES}. Sessions
-     *     forget the replies up to that entry. A replica with a snapshot at or after the marker
-     *     keeps no entry up to there, and no snapshot from before the marker. Such a snapshot has
-     *     no value that was replaced or deleted before the marker, however it is stored (ADR 0083)
+     * @param purgesUpTo zero for a plain marker. Sessions forget the replies up to that entry. A
+     *     replica with a snapshot at or after the marker keeps no entry up to there, and no
+     *     snapshot from before the marker. Such a snapshot has no value that was replaced or
+     *     deleted before the marker, however it is stored (ADR 0083)
      */
     record SnapshotMarker(Index purgesUpTo) implements Content {
         public SnapshotMarker() {

@@ -9,7 +9,6 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -360,7 +359,7 @@ public final class Log {
                 activeFormat = raised.format();
             }
             if (entry.content() instanceof Content.ClockStep step) {
-                checkStep(activeFormat, entry.stampMillis() - stamp, step);
+                checkStep(entry.stampMillis() - stamp, step);
                 steps += step.millis();
             }
             last = entry.id();
@@ -405,9 +404,7 @@ public final class Log {
         Invariants.check(raised.format() >= format, "data formats never fall", format, raised);
     }
 
-    private static void checkStep(int format, long advanceMillis, Content.ClockStep step) {
-        Invariants.check(
-                Feature.CLOCK_STEPS.isActive(format), "a step needs its data format", format, step);
+    private static void checkStep(long advanceMillis, Content.ClockStep step) {
         Invariants.check(
                 step.millis() <= advanceMillis,
                 "steady time never falls along a log",

@@ -6,7 +6,6 @@ import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.format.Feature;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,8 +61,8 @@ public record LogPosition(
         if (format < 0 || (format > 0 && version == 0)) {
             throw new IllegalArgumentException("invalid data format at " + id + ": " + format);
         }
-        long stepsMax = Feature.CLOCK_STEPS.isActive(format) ? stampMillis : 0;
-        if (stepsMillis < 0 || stepsMillis > stepsMax) {
+
+        if (stepsMillis < 0 || stepsMillis > stampMillis) {
             throw new IllegalArgumentException(
                     "invalid sum of clock steps at " + id + ": " + stepsMillis + " ms");
         }

@@ -17,7 +17,7 @@ public interface SpeculativeState {
     SpeculativeState COMMANDS =
             new SpeculativeState() {
                 @Override
-                public Prepared decide(Entry command, int version, int format) {
+                public Prepared decide(Entry command, int version) {
                     return new Prepared(command, this);
                 }
 
@@ -50,18 +50,12 @@ public interface SpeculativeState {
      * Decides on the next command.
      *
      * @param command as an entry that was never appended
-     * @param version the active state machine version; 0 while some members may not support
-     *     versions
-     * @param format the data format in which the command is read, and the entry is written
+     * @param version the active state machine version
      */
-    Prepared decide(Entry command, int version, int format);
+    Prepared decide(Entry command, int version);
 
-    /**
-     * What a result of {@link #decide} does to the size of the state. Never throws.
-     *
-     * @param format the data format in which the command is read
-     */
-    default Growth growth(Payload command, Prepared prepared, int format) {
+    /** What a result of {@link #decide} does to the size of the state. Never throws. */
+    default Growth growth(Payload command, Prepared prepared) {
         return Growth.UNKNOWN;
     }
 

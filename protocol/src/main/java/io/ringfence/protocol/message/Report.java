@@ -1,7 +1,6 @@
 package io.ringfence.protocol.message;
 
 import io.ringfence.protocol.Fingerprint;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.List;
@@ -38,9 +37,7 @@ public record Report(
      * a replica leaves the shape out, and the leader puts it back.
      */
     public Report shapedBy(Log log) {
-        if (snapshot.isEmpty() || !Feature.SHAPES.isActive(snapshot.get().position().format())) {
-            return this;
-        }
+        if (snapshot.isEmpty()) return this;
         Optional<Snapshot> shaped = snapshot.map(s -> s.with(log.shape(s.index())));
         return new Report(fingerprints, shaped, restoring, halted, comparable, room);
     }

@@ -7,6 +7,10 @@ import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
@@ -127,7 +131,8 @@ public final class GroupRecovery {
         }
         EntryId since = firstEntryId(s.term(), s.log().lastId(), m.wallMillis());
         Event apart = new Event.SetApart(from, fresh, since.epoch(), since);
-        return new ReplicaDecision(List.of(apart), List.of());
+        boolean old = s.log().format() < Feature.OLDEST_FORMAT;
+        return new ReplicaDecision(old ? List.of(conversion(s), apart) : List.of(apart), List.of());
     }
 
     /**
@@ -138,6 +143,14 @@ public final class GroupRecovery {
         Index last = s.log().lastId().index();
         LogPosition position = s.log().position(last).movedTo(as);
         return List.of(new Action.Apply(last), new Action.TakeSnapshot(position));
+    }
+
+    /** A recovery source takes its snapshot before it has a leader, so it converts its own log. */
+    private static Event conversion(ReplicaState s) {
+        Log log = s.log();
+        EntryId id = new EntryId(s.term(), log.lastId().index().next());
+        Entry entry = Entry.of(id, log.stampMillis(), Content.VersionRaised.converting(log, false));
+        return new Event.EntriesAppended(log.lastId(), List.of(entry), s.commitIndex());
     }
 
     /** The recovery source's snapshot is durable, so the log continues from it. */

@@ -65,12 +65,14 @@ final class ReplicaAppend {
 
     /**
      * Whether the replica takes no more entries, whatever its leader sends. It still takes them if
-     * no snapshot could free space, because too little is committed (ADR 0063).
+     * no snapshot could free space, because too little is committed, or the conversion is not (ADR
+     * 0063).
      */
     private boolean isFull(ReplicaState s, VolatileState volatileState, Append m, Index commit) {
         Log log = s.log();
         LogLimit limit = volatileState.logLimit();
         return rules.isBeyondCap(log.sizeBytes(), limit)
+                && snapshots.mayTake(s, commit)
                 && m.previous().index().plus(m.entries().size()).isAfter(log.lastId().index())
                 && ReplicaSnapshots.bytesAfterSnapshot(s, commit) >= limit.spacingBytes();
     }

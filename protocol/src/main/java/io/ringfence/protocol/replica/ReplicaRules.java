@@ -53,7 +53,7 @@ public final class ReplicaRules {
 
     public ReplicaRules(
             SafetyRules rules, Roster roster, Follower.Times times, SnapshotSettings settings) {
-        this(rules, roster, times, settings, Program.VOTER);
+        this(rules, roster, times, settings, Program.OLDEST);
     }
 
     public ReplicaRules(

@@ -90,7 +90,7 @@ final class ReplicaSnapshots {
                 actions.add(new Action.Apply(at));
                 EntryId id = s.log().idAt(at).orElseThrow();
                 actions.add(new Action.TakeFingerprint(id));
-                if (at.equals(snapshot)) {
+                if (at.equals(snapshot) && mayTake(s, at)) {
                     actions.add(new Action.TakeSnapshot(rules.stamp(s.log(), at)));
                 }
                 applied = at;
@@ -98,6 +98,11 @@ final class ReplicaSnapshots {
         }
         if (to.isAfter(applied)) actions.add(new Action.Apply(to));
         return actions;
+    }
+
+    /** Whether the data format at that entry allows a snapshot. */
+    boolean mayTake(ReplicaState s, Index at) {
+        return rules.runsIn(s.log().format(at));
     }
 
     /** See {@link ReplicaRules#relieve}. */
@@ -108,6 +113,7 @@ final class ReplicaSnapshots {
         // The state machine may be ahead of the rules, which would then pass that entry again.
         boolean level = applied.equals(s.commitIndex().max(volatileState.commitIndex()));
         if (!level || !s.takesSnapshots() || isApplySuspended(s, volatileState)) return List.of();
+        if (!mayTake(s, applied)) return List.of();
         if (bytesAfterSnapshot(s, applied) <= limit.tailBytes()) return List.of();
         return List.of(new Action.TakeSnapshot(rules.stamp(s.log(), applied)));
     }

@@ -388,9 +388,14 @@ public class SafetyRules extends TimerSafetyRules {
         return lagMillis;
     }
 
-    /** A step is not elapsed time. Earlier data formats cannot record the difference. */
-    public boolean recordsSteps(Log log) {
-        return Feature.CLOCK_STEPS.isActive(log.format());
+    /** A step is not elapsed time, so the log records it. */
+    public boolean recordsSteps() {
+        return true;
+    }
+
+    /** An older data format is only replayed: no leader serves in it, and no snapshot is in it. */
+    public boolean runsIn(int format) {
+        return format >= Feature.OLDEST_FORMAT;
     }
 
     /** The match index of a new stream: the replica's last entry, if the leader has it. */

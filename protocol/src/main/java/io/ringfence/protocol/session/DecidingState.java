@@ -44,21 +44,15 @@ public record DecidingState<S>(
         implements SpeculativeState {
     /** Entries do not record the keys of parked messages, so each leader reads them once. */
     public DecidingState {
-        effects = effects.withParkedKeys(m -> machine.keyOf(m, format).map(Envelope::heldKey));
+        effects = effects.withParkedKeys(m -> machine.keyOf(m).map(Envelope::heldKey));
     }
 
     /** Decides on commands. It need not be deterministic, because no replica repeats a decision. */
     public interface Decider<S> {
         /**
          * @param command an entry that was never appended; its content is a {@link Content.Command}
-         * @param format the data format in which the events and the reply are encoded
          */
-        EncodedDecision<S> decide(S state, Entry command, int version, int format);
-
-        /** Converts the state when the group leaves the first data format, as replicas do. */
-        default DecidingState<S> upgraded(DecidingState<S> ahead) {
-            return ahead;
-        }
+        EncodedDecision<S> decide(S state, Entry command, int version);
 
         /** See {@link SpeculativeState#readBy}. */
         default Decider<S> readBy(TypeReaders readers) {
@@ -66,7 +60,7 @@ public record DecidingState<S>(
         }
 
         /** Why a reader could not read the events, the messages or the reply. Never throws. */
-        default Optional<String> unreadable(EncodedDecision<S> decision, int format) {
+        default Optional<String> unreadable(EncodedDecision<S> decision) {
             return Optional.empty();
         }
 
@@ -77,12 +71,12 @@ public record DecidingState<S>(
 
         /** Decides on a due timer. A rejection postpones the timer. The reply is dropped. */
         default EncodedDecision<S> onTimer(
-                S state, String key, EntryId id, long stampMillis, int version, int format) {
+                S state, String key, EntryId id, long stampMillis, int version) {
             return EncodedDecision.refused("the state machine has no timers", state);
         }
 
         /** Whether deciding on the command needs no disk. It is deferred until then. */
-        default boolean isLoaded(S state, Payload command, int format) {
+        default boolean isLoaded(S state, Payload command) {
             return true;
         }
 
@@ -95,13 +89,12 @@ public record DecidingState<S>(
          * Whether each decision and each timer sees only the state of one key. Timers then keep
          * their order only within a key, and a command waits only for {@link #timersOf} its key.
          */
-        default boolean hasTimersByKey(int format) {
+        default boolean hasTimersByKey() {
             return false;
         }
 
         /** The timers of a loaded command's key, in any order. Those in the heap are included. */
-        default List<ScheduledTimer> timersOf(
-                S state, Payload command, int format, PendingEffects heap) {
+        default List<ScheduledTimer> timersOf(S state, Payload command, PendingEffects heap) {
             return List.of();
         }
 
@@ -126,24 +119,22 @@ public record DecidingState<S>(
          * Replaces the stored timer of the same key with that later one. Throws only if a read from
          * disk fails.
          */
-        default EncodedDecision<S> postponed(S state, ScheduledTimer later, int format) {
+        default EncodedDecision<S> postponed(S state, ScheduledTimer later) {
             throw new IllegalStateException("the state machine stores no timers");
         }
 
-        /**
-         * What the state is after an activation of data format 5 or a purge, as on the replicas.
-         */
+        /** What the state is after a purge, as on the replicas. */
         default S merged(S state) {
             return state;
         }
 
         /** What the state machine says about the command, if anything. Never throws. */
-        default Growth declaredGrowth(Payload command, int format) {
+        default Growth declaredGrowth(Payload command) {
             return Growth.UNKNOWN;
         }
 
         /** The partition of the command's key, unless that is this one. Never throws. */
-        default Optional<Integer> otherPartition(Payload command, int format) {
+        default Optional<Integer> otherPartition(Payload command) {
             return Optional.empty();
         }
 
@@ -151,22 +142,22 @@ public record DecidingState<S>(
          * The key whose messages keep their order, equal on all leaders. Without one, a message
          * that awaits an upgrade waits at its sender. Never throws.
          */
-        default Optional<String> keyOf(Payload command, int format) {
+        default Optional<String> keyOf(Payload command) {
             return Optional.empty();
         }
 
         /** Like {@link #keyOf}, but cheap to repeat while the command is deferred. */
-        default Optional<String> keyOfWaiting(Payload command, int format) {
-            return keyOf(command, format);
+        default Optional<String> keyOfWaiting(Payload command) {
+            return keyOf(command);
         }
 
         /** The {@link Sent#pair} of a handler's command for that event. Never throws. */
-        default long pairOfHandler(Payload published, Payload command, int format) {
+        default long pairOfHandler(Payload published, Payload command) {
             return Sent.NO_PAIR;
         }
 
         /** A handler's command, whose key is known, as a message. Never throws. */
-        default Payload addressed(Payload command, int format) {
+        default Payload addressed(Payload command) {
             return command;
         }
 
@@ -189,7 +180,7 @@ public record DecidingState<S>(
         }
 
         /** What an outbox holds of an event. Equal on all replicas. */
-        default Payload published(Payload event, int format) {
+        default Payload published(Payload event) {
             return event;
         }
 
@@ -202,11 +193,6 @@ public record DecidingState<S>(
         default long origin() {
             return 1;
         }
-
-        /** Whether the application is known in advance to use timers or outboxes. */
-        default boolean usesEffects() {
-            return false;
-        }
     }
 
     /** An acknowledgement is either an entry or a rejection. */
@@ -218,7 +204,7 @@ public record DecidingState<S>(
     }
 
     @Override
-    public Prepared decide(Entry command, int version, int format) {
+    public Prepared decide(Entry command, int version) {
         Optional<Envelope> envelope = Envelope.of(command.metadata());
         if (envelope.isPresent()) {
             return new Inbox<>(this, version).receive(command, envelope.get());
@@ -232,7 +218,7 @@ public record DecidingState<S>(
                 return repeated(command, session, admitted);
             }
         }
-        EncodedDecision<S> decision = readable(machine.decide(state, command, version, format));
+        EncodedDecision<S> decision = readable(machine.decide(state, command, version));
         return decided(command, decision, admitted, Optional.ofNullable(session));
     }
 
@@ -244,7 +230,7 @@ public record DecidingState<S>(
     }
 
     EncodedDecision<S> readable(EncodedDecision<S> decision) {
-        Optional<String> why = machine.unreadable(decision, format);
+        Optional<String> why = machine.unreadable(decision);
         return why.isEmpty() ? decision : EncodedDecision.awaitingUpgrade(why.get(), state);
     }
 
@@ -255,15 +241,12 @@ public record DecidingState<S>(
      */
     public Optional<String> messageRefusal(EntryEffects decided, boolean waits) {
         if (decided.sent().isEmpty()) return Optional.empty();
-        if (!Feature.MESSAGES.isActive(format)) {
-            return Optional.of("messages need data format " + Feature.MESSAGES.format());
-        }
         return waits ? machine.limits().messageRefusal(effects, decided.sent()) : Optional.empty();
     }
 
     @Override
     @SuppressWarnings("unchecked") // this state made the decision
-    public Growth growth(Payload command, Prepared decided, int format) {
+    public Growth growth(Payload command, Prepared decided) {
         Content.Decided content = (Content.Decided) decided.entry().content();
         // A retry, a rejection by the state machine, or a reply alone.
         if (content.events().isEmpty()
@@ -271,7 +254,7 @@ public record DecidingState<S>(
                 && content.effects().sent().isEmpty()) {
             return Growth.NONE;
         }
-        Growth declared = machine.declaredGrowth(command, format);
+        Growth declared = machine.declaredGrowth(command);
         if (declared != Growth.UNKNOWN) return declared;
         return growth(((DecidingState<S>) decided.after()).state(), content.effects());
     }
@@ -290,7 +273,7 @@ public record DecidingState<S>(
     }
 
     public boolean isLoaded(Payload command) {
-        return machine.isLoaded(state, command, format);
+        return machine.isLoaded(state, command);
     }
 
     /**
@@ -307,16 +290,16 @@ public record DecidingState<S>(
     }
 
     public Optional<String> keyOf(Payload command) {
-        return machine.keyOfWaiting(command, format);
+        return machine.keyOfWaiting(command);
     }
 
     public boolean hasTimersByKey() {
-        return machine.hasTimersByKey(format);
+        return Feature.TIMERS_BY_KEY.isActive(format) && machine.hasTimersByKey();
     }
 
     /** The timers of a loaded command's key that are due by then, in their order. */
     public List<ScheduledTimer> dueTimersOf(Payload command, long stampMillis) {
-        return machine.timersOf(state, command, format, effects).stream()
+        return machine.timersOf(state, command, effects).stream()
                 .filter(timer -> timer.atMillis() <= stampMillis)
                 .sorted()
                 .toList();
@@ -371,9 +354,14 @@ public record DecidingState<S>(
     /** The entry of a decision on a command, as the active data format records it. */
     Content.Decided content(
             EncodedDecision<S> made, Optional<InSession> session, EntryEffects all, Metadata with) {
-        String type = Feature.METADATA.isActive(format) ? made.commandType() : "";
         return new Content.Decided(
-                made.events(), made.reply(), made.refusal(), session, recorded(all), with, type);
+                made.events(),
+                made.reply(),
+                made.refusal(),
+                session,
+                recorded(all),
+                with,
+                made.commandType());
     }
 
     EntryEffects recorded(EntryEffects decided) {
@@ -406,7 +394,7 @@ public record DecidingState<S>(
     }
 
     private List<Payload> published(List<Payload> events, EntryEffects decided) {
-        return decided.published(events, event -> machine.published(event, format));
+        return decided.published(events, machine::published);
     }
 
     /** Empty unless the decision is a refusal. */
@@ -557,14 +545,7 @@ public record DecidingState<S>(
             return with(machine.merged(state), sessions.purged(c.purgesUpTo()));
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
-            PendingEffects bare =
-                    Feature.BARE_EVENTS.isActive(format)
-                            ? effects
-                            : effects.mapEvents(event -> machine.published(event, c.format()));
-            S now = c.activates(Feature.SEGMENTS, format) ? machine.merged(state) : state;
-            DecidingState<S> raised =
-                    new DecidingState<>(machine, now, sessions, c.format(), bare, stepsMillis);
-            return c.reorders() ? machine.upgraded(raised) : raised;
+            return new DecidingState<>(machine, state, sessions, c.format(), effects, stepsMillis);
         }
         if (entry.content() instanceof Content.ClockStep c) {
             long sum = stepsMillis + c.millis();

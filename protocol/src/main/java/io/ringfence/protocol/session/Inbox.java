@@ -69,13 +69,10 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
      */
     Handled<S> ofHandler(Entry command, Payload event) {
         Payload payload = payloadOf(command);
-        Supplier<Payload> message = () -> ahead.machine().addressed(payload, ahead.format());
+        Supplier<Payload> message = () -> ahead.machine().addressed(payload);
         LongSupplier pair =
-                () ->
-                        hasPairs()
-                                ? ahead.machine().pairOfHandler(event, payload, ahead.format())
-                                : Sent.NO_PAIR;
-        Optional<Integer> to = ahead.machine().otherPartition(payload, ahead.format());
+                () -> hasPairs() ? ahead.machine().pairOfHandler(event, payload) : Sent.NO_PAIR;
+        Optional<Integer> to = ahead.machine().otherPartition(payload);
         if (to.isEmpty()) {
             return decideOrHold(
                     command, pair, () -> ahead.readable(holding(message.get(), pair.getAsLong())));
@@ -103,7 +100,7 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
             }
         }
         EncodedDecision<S> decision = decide(command);
-        Optional<String> key = decision.awaitsUpgrade() ? keyToHold(command) : Optional.empty();
+        Optional<String> key = decision.awaitsUpgrade() ? keyOf(command) : Optional.empty();
         if (key.isEmpty()) return new Handled<>(decision, command.metadata());
         return hold(Envelope.holding(key.get(), command.metadata()), Optional.empty(), holding);
     }
@@ -111,21 +108,10 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
     /** {@code parked} is the message that this one follows, if any. */
     private Handled<S> hold(
             Metadata label, Optional<EventId> parked, Supplier<EncodedDecision<S>> holding) {
-        Optional<Rejection> waits =
-                mayHold()
-                        ? ahead.machine().limits().holdingRejection(held(), parked)
-                        : parked.map(MessageOrder::behind).map(Inbox::beforeHolding);
+        Optional<Rejection> waits = ahead.machine().limits().holdingRejection(held(), parked);
         EncodedDecision<S> decision =
                 waits.isEmpty() ? holding.get() : ahead.withoutEvents(EntryEffects.NONE);
         return new Handled<>(decision, label, waits);
-    }
-
-    private static Rejection beforeHolding(String why) {
-        return Rejection.Overloaded.ofUpgrade(
-                "held messages need data format "
-                        + Feature.HELD_MESSAGES.format()
-                        + ", and this one is "
-                        + why);
     }
 
     /** Decides on a held message, which stays held as long as it awaits an upgrade. */
@@ -144,11 +130,11 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
      */
     EncodedDecision<S> decide(Entry command) {
         EncodedDecision<S> made = decisionOn(command);
-        return made.awaitsUpgrade() && keyToHold(command).isPresent() ? made : withoutReply(made);
+        return made.awaitsUpgrade() && keyOf(command).isPresent() ? made : withoutReply(made);
     }
 
     private EncodedDecision<S> decisionOn(Entry command) {
-        return ahead.machine().decide(ahead.state(), command, version, ahead.format());
+        return ahead.machine().decide(ahead.state(), command, version);
     }
 
     /** The reply is dropped, so no node has to be able to read it. */
@@ -156,21 +142,12 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
         return ahead.readable(made.withOutcome(Payload.EMPTY, made.refusal()));
     }
 
-    /** False in earlier data formats, whose leaders would let messages pass the held ones. */
-    private boolean mayHold() {
-        return Feature.HELD_MESSAGES.isActive(ahead.format());
-    }
-
     private boolean hasPairs() {
         return Feature.MESSAGE_PAIRS.isActive(ahead.format());
     }
 
-    private Optional<String> keyToHold(Entry command) {
-        return mayHold() ? keyOf(command) : Optional.empty();
-    }
-
     private Optional<String> keyOf(Entry command) {
-        return ahead.machine().keyOf(payloadOf(command), ahead.format()).map(Envelope::heldKey);
+        return ahead.machine().keyOf(payloadOf(command)).map(Envelope::heldKey);
     }
 
     private EncodedDecision<S> holding(Payload message, long pair) {

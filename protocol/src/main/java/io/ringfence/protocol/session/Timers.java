@@ -56,13 +56,7 @@ record Timers<S>(DecidingState<S> ahead) {
         DecidingState.Decider<S> machine = ahead.machine();
         EncodedDecision<S> made =
                 ahead.readable(
-                        machine.onTimer(
-                                ahead.state(),
-                                timer.key(),
-                                id,
-                                stampMillis,
-                                version,
-                                ahead.format()));
+                        machine.onTimer(ahead.state(), timer.key(), id, stampMillis, version));
         EntryEffects firing = made.effects().firing(timer.key(), stampMillis);
         Optional<String> failure =
                 made.refusal()
@@ -99,6 +93,6 @@ record Timers<S>(DecidingState<S> ahead) {
     private EncodedDecision<S> postponed(ScheduledTimer timer, ScheduledTimer later) {
         return ahead.effects().timers().contains(timer)
                 ? ahead.withoutEvents(EntryEffects.of(List.of(), List.of(later), List.of()))
-                : ahead.machine().postponed(ahead.state(), later, ahead.format());
+                : ahead.machine().postponed(ahead.state(), later);
     }
 }

@@ -6,11 +6,13 @@ import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
@@ -249,6 +251,11 @@ final class Ledger {
 
     private void onReplication(LeaderState before, LeaderState after) {
         Replication r = after.replication().orElseThrow();
+        check(
+                after.phase() != LeaderPhase.SERVING
+                        || r.log().format(r.commitIndex()) >= Feature.OLDEST_FORMAT,
+                SimOldLog.CONVERTED,
+                () -> after.id() + " serves before the conversion");
         transfers.onLeader(before, after);
         divergence.onLeader(before, after);
         boolean began = !before.phase().replicates();

@@ -2,7 +2,6 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Moment;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.leader.ClockRates;
 import io.ringfence.protocol.leader.LeaderRules;
 import java.util.List;
@@ -63,8 +62,6 @@ final class SimClockRates implements SimFeature {
         if (!active || voters.size() < 3) return;
         SimNode leader = run.leader().orElse(null);
         if (leader == null) return;
-        // In earlier data formats a step counts as elapsed.
-        if (leader.leader.replication().orElseThrow().log().format() < SteadyTime.FORMAT) return;
         run.nodes().forEach(n -> run.drift(n, 0));
         LeaderId id = leader.leader.id();
         long heartbeat = run.settings().leader().heartbeatMillis();

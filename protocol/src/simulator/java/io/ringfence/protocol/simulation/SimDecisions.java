@@ -84,7 +84,7 @@ final class SimDecisions {
         return effects;
     }
 
-    static EncodedDecision<EntryId> decide(EntryId state, Entry command, int version, int format) {
+    static EncodedDecision<EntryId> decide(EntryId state, Entry command, int version) {
         Content.Command c = (Content.Command) command.content();
         String found = state.toString();
         // The session client would treat a rejection as a lost response.

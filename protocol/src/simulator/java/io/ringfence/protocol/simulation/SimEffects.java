@@ -10,7 +10,6 @@ import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Local;
@@ -35,8 +34,7 @@ final class SimEffects {
     private static final String OVERDUE = "no decision sees an overdue timer";
     private static final String DELIVERED = "first deliveries are in order, and nothing is dropped";
     static final String ONCE = "the command of an acknowledgement is decided once";
-    private static final String KEYS =
-            "an event has an origin from data format 3 on, and not before";
+    private static final String KEYS = "an event has an origin";
     private static final String SHARE = "no outbox takes more than its share";
     private static final String OUTBOX = "out";
     private static final int OUTBOX_BYTES = 1_500;
@@ -44,30 +42,27 @@ final class SimEffects {
     /** Each decision depends on its entry alone. */
     record Machine() implements SimGrowth.Decider {
         @Override
-        public EncodedDecision<EntryId> decide(
-                EntryId state, Entry command, int version, int format) {
-            EncodedDecision<EntryId> plain = SimDecisions.decide(state, command, version, format);
+        public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version) {
+            EncodedDecision<EntryId> plain = SimDecisions.decide(state, command, version);
             // The session client would treat a rejection as a lost response.
             boolean inSession = ((Content.Command) command.content()).session().isPresent();
-            if (plain.refusal().isPresent() || (inSession && format < Feature.EFFECTS.format())) {
-                return plain;
-            }
+            if (plain.refusal().isPresent()) return plain;
             EntryEffects effects =
                     effects(
                             command.id(),
                             command.stampMillis(),
-                            inSession ? List.of() : outboxes(command.id(), format));
+                            inSession ? List.of() : outboxes(command.id()));
             return new EncodedDecision<>(
                     plain.events(), plain.reply(), Optional.empty(), plain.after(), null, effects);
         }
 
         @Override
         public EncodedDecision<EntryId> onTimer(
-                EntryId state, String key, EntryId id, long stampMillis, int version, int format) {
+                EntryId state, String key, EntryId id, long stampMillis, int version) {
             int dice = dice(id, 8);
             if (dice == 0) return EncodedDecision.refused("the timer fails", state);
             EntryEffects effects =
-                    dice < 4 ? effects(id, stampMillis, outboxes(id, format)) : EntryEffects.NONE;
+                    dice < 4 ? effects(id, stampMillis, outboxes(id)) : EntryEffects.NONE;
             return new EncodedDecision<>(
                     List.of(Payload.utf8(state.toString())),
                     Payload.EMPTY,
@@ -82,11 +77,9 @@ final class SimEffects {
             return EffectsLimits.ofOutbox(OUTBOX_BYTES);
         }
 
-        private static List<String> outboxes(EntryId id, int format) {
+        private static List<String> outboxes(EntryId id) {
             if (dice(id, 3) == 0) return List.of(OUTBOX);
-            return dice(id, 3) == 1 && format >= Feature.TRACKING.format()
-                    ? List.of(SimDeadLetters.OUTBOX)
-                    : List.of();
+            return dice(id, 3) == 1 ? List.of(SimDeadLetters.OUTBOX) : List.of();
         }
 
         private static EntryEffects effects(EntryId id, long stampMillis, List<String> outboxes) {
@@ -115,7 +108,6 @@ final class SimEffects {
             SimTimerStore stored,
             NavigableMap<String, Long> timers,
             List<EventId> outbox,
-            int format,
             EventId owed) {}
 
     private static final Step START =
@@ -125,7 +117,6 @@ final class SimEffects {
                     SimTimerStore.EMPTY,
                     new TreeMap<>(),
                     List.of(),
-                    0,
                     EventId.ZERO);
 
     private final List<Step> steps = new ArrayList<>();
@@ -185,10 +176,6 @@ final class SimEffects {
                 || (c.effects().isEmpty()
                         && before.timers().isEmpty()
                         && SimTimerStore.changes(c.events()).isEmpty())) {
-            int format =
-                    entry.content() instanceof Content.VersionRaised v
-                            ? v.format()
-                            : before.format();
             steps.add(
                     new Step(
                             entry.id(),
@@ -196,7 +183,6 @@ final class SimEffects {
                             before.stored(),
                             before.timers(),
                             before.outbox(),
-                            format,
                             before.owed()));
             return;
         }
@@ -214,7 +200,6 @@ final class SimEffects {
                         before.stored().after(c.events()),
                         expected,
                         outbox(before.outbox(), entry, c),
-                        before.format(),
                         owed(before, c));
         checkOrigin(next, entry);
         checkShares(before.pending(), next.pending(), entry, c);
@@ -243,7 +228,7 @@ final class SimEffects {
     private static EventId owed(Step before, Content.Decided c) {
         return acknowledged(c)
                 .map(Acknowledgement::upTo)
-                .filter(upTo -> upTo.position() == 0 && before.format() >= 3)
+                .filter(upTo -> upTo.position() == 0)
                 .map(before.owed()::max)
                 .orElse(before.owed());
     }
@@ -266,11 +251,10 @@ final class SimEffects {
         }
     }
 
-    /** An earlier build may deliver until data format 3, and would give the event another key. */
     private static void checkOrigin(Step after, Entry entry) {
         for (OutboxEvent each : after.pending().outbox(OUTBOX).events()) {
             if (!each.id().entry().equals(entry.id())) continue;
-            Ledger.check((each.origin() != 0) == (after.format() >= 3), KEYS, entry::toString);
+            Ledger.check(each.origin() != 0, KEYS, entry::toString);
         }
     }
 

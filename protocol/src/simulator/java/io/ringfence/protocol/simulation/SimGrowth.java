@@ -29,7 +29,7 @@ final class SimGrowth implements SpeculativeState {
     /** An event-sourced state machine whose state is the entry that changed it last. */
     interface Decider extends DecidingState.Decider<EntryId> {
         @Override
-        default Growth declaredGrowth(Payload command, int format) {
+        default Growth declaredGrowth(Payload command) {
             return declared(command);
         }
 
@@ -62,12 +62,12 @@ final class SimGrowth implements SpeculativeState {
     }
 
     @Override
-    public Prepared decide(Entry command, int version, int format) {
+    public Prepared decide(Entry command, int version) {
         return new Prepared(command, this);
     }
 
     @Override
-    public Growth growth(Payload command, Prepared prepared, int format) {
+    public Growth growth(Payload command, Prepared prepared) {
         return declared(command);
     }
 

@@ -1,6 +1,5 @@
 package io.ringfence.protocol.simulation;
 
-import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -189,7 +188,7 @@ final class SimLogLimits implements SimFeature {
         run.crash(n);
         requireEntries("a dead replica stops no writes");
         long missed = run.world().ledger().committedEntries();
-        boolean segmented = Feature.SEGMENTS.isActive(run.settings().format());
+        boolean segmented = run.settings().purges();
         n.chunkMillis =
                 (segmented ? SLOW_SEGMENT_CHUNK_STEPS : SLOW_CHUNK_STEPS) * run.stepMillis();
         run.start(n);

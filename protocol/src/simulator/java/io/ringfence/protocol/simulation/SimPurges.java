@@ -1,7 +1,6 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.format.Feature;
 import java.util.SplittableRandom;
 
 /** An operator purges, while all other faults go on. {@link SnapshotLedger} has the property. */
@@ -18,11 +17,11 @@ final class SimPurges implements SimFeature {
         this.chance = run.draws().of(FEATURE);
     }
 
-    /** The settings of a run, with the data format of purges if it has any. */
+    /** The settings of a run, which say whether it has purges. */
     static SimSettings settings(SimChance draws) {
         SimSettings drawn = SimSettings.drawn(draws);
-        boolean purges = drawn.takesSnapshots() && drawn.steps() && draws.has(FEATURE, 30);
-        return purges ? drawn.withFormat(Feature.PURGES.format()) : drawn;
+        boolean purges = drawn.takesSnapshots() && draws.has(FEATURE, 25);
+        return purges ? drawn.withPurges() : drawn;
     }
 
     @Override

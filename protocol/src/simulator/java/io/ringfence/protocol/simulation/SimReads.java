@@ -63,36 +63,29 @@ final class SimReads {
 
     private record Reading(SimReads reads, SimGrowth.Decider plain) implements SimGrowth.Decider {
         @Override
-        public EncodedDecision<EntryId> decide(
-                EntryId state, Entry command, int version, int format) {
-            return reads.read(state, () -> plain.decide(state, command, version, format));
+        public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version) {
+            return reads.read(state, () -> plain.decide(state, command, version));
         }
 
         @Override
         public EncodedDecision<EntryId> onTimer(
-                EntryId state, String key, EntryId id, long stampMillis, int version, int format) {
-            return reads.read(
-                    state, () -> plain.onTimer(state, key, id, stampMillis, version, format));
+                EntryId state, String key, EntryId id, long stampMillis, int version) {
+            return reads.read(state, () -> plain.onTimer(state, key, id, stampMillis, version));
         }
 
         @Override
-        public Optional<String> unreadable(EncodedDecision<EntryId> decision, int format) {
-            return plain.unreadable(decision, format);
+        public Optional<String> unreadable(EncodedDecision<EntryId> decision) {
+            return plain.unreadable(decision);
         }
 
         @Override
-        public Optional<String> keyOf(Payload command, int format) {
-            return plain.keyOf(command, format);
+        public Optional<String> keyOf(Payload command) {
+            return plain.keyOf(command);
         }
 
         @Override
         public EffectsLimits limits() {
             return plain.limits();
-        }
-
-        @Override
-        public boolean usesEffects() {
-            return plain.usesEffects();
         }
     }
 }

@@ -5,6 +5,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.DecidingState;
@@ -32,7 +33,8 @@ record SimRelease(int number, boolean manual, boolean entities) {
     Program program() {
         StringBuilder text = new StringBuilder(entities ? RECENT : "").append(WITHOUT_KINDS);
         for (int kind = 1; kind <= number; kind++) text.append(" E" + kind + " int\n");
-        return new Program(false, 1, TypeShape.FORMAT, new TypeShape(text.toString()), manual);
+        return new Program(
+                false, 1, Feature.HIGHEST_FORMAT, new TypeShape(text.toString()), manual);
     }
 
     /** The number of the release with that shape; 0 for none. */
@@ -54,16 +56,15 @@ record SimRelease(int number, boolean manual, boolean entities) {
     private record Typed(SimRelease release, SimGrowth.Decider plain, List<TypeShape> readers)
             implements SimGrowth.Decider {
         @Override
-        public EncodedDecision<EntryId> decide(
-                EntryId state, Entry command, int version, int format) {
+        public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version) {
             Payload payload = ((Content.Command) command.content()).payload();
-            return typed(plain.decide(state, command, version, format), payload.hashCode());
+            return typed(plain.decide(state, command, version), payload.hashCode());
         }
 
         @Override
         public EncodedDecision<EntryId> onTimer(
-                EntryId state, String key, EntryId id, long stampMillis, int version, int format) {
-            return typed(plain.onTimer(state, key, id, stampMillis, version, format), stampMillis);
+                EntryId state, String key, EntryId id, long stampMillis, int version) {
+            return typed(plain.onTimer(state, key, id, stampMillis, version), stampMillis);
         }
 
         private EncodedDecision<EntryId> typed(EncodedDecision<EntryId> made, long dice) {
@@ -84,7 +85,7 @@ record SimRelease(int number, boolean manual, boolean entities) {
         }
 
         @Override
-        public Optional<String> unreadable(EncodedDecision<EntryId> decision, int format) {
+        public Optional<String> unreadable(EncodedDecision<EntryId> decision) {
             TypeShape own = release.program().shape();
             return readers.stream()
                     .flatMap(reader -> TypeComparison.of(own, reader).gaps().stream())

@@ -22,10 +22,7 @@ final class SimReleases implements SimFeature {
     SimReleases(Simulation run) {
         this.run = run;
         this.chance = run.draws().of("releases");
-        this.active =
-                run.draws().has("releases", 60)
-                        && run.settings().decides()
-                        && run.settings().steps();
+        this.active = run.draws().has("releases", 60) && run.settings().decides();
         this.manual = run.draws().has("manual activation", 40);
         this.entities = run.draws().has("entities", 35);
     }

@@ -4,7 +4,6 @@ import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.log.SnapshotSkipping;
@@ -24,7 +23,8 @@ import java.util.function.IntFunction;
  * @param decides whether the state machine is event-sourced
  * @param tuned whether replicas skip snapshots, and leaders have a window like the default one
  * @param effects whether decisions have timers and outboxes
- * @param format the replicas' data format, if it records steps of the clock; otherwise 0
+ * @param format the highest data format that the replicas know
+ * @param purges whether an operator purges, and snapshots have segments
  */
 record SimSettings(
         Pace pace,
@@ -34,7 +34,10 @@ record SimSettings(
         boolean decides,
         boolean tuned,
         boolean effects,
-        int format) {
+        int format,
+        boolean purges) {
+    static final String NEWEST_FORMAT = "newest data format";
+
     private static final int EVERY_BYTE = 1_000_000;
 
     /** A set of timeouts, with its script keyword. */
@@ -93,56 +96,59 @@ record SimSettings(
         }
         if (draws.has("joiners", 35)) drawn = drawn.withJoiners(draws.of("joiners").nextInt(2, 4));
         if (draws.has("decisions", 25)) drawn = drawn.deciding();
-        if (draws.has("data format of steps", 75)) drawn = drawn.withSteps();
+        if (draws.has(NEWEST_FORMAT, 75)) drawn = drawn.withFormat(Feature.HIGHEST_FORMAT);
         return draws.has("effects", 25) ? drawn.withEffects() : drawn;
     }
 
     static SimSettings plain(Pace pace) {
-        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false, 0);
+        return new SimSettings(
+                pace,
+                SnapshotSettings.OFF,
+                0,
+                0,
+                false,
+                false,
+                false,
+                Feature.OLDEST_FORMAT,
+                false);
     }
 
     SimSettings with(SnapshotSettings snapshots) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format, purges);
     }
 
     SimSettings withJoiners(int joiners) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format, purges);
     }
 
     /** With an event-sourced state machine. */
     SimSettings deciding() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, effects, format);
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, true, tuned, effects, format, purges);
     }
 
     /** With an event-sourced state machine that uses timers and outboxes. */
     SimSettings withEffects() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, true, format);
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, true, tuned, true, format, purges);
     }
 
-    SimSettings withSteps() {
-        return withFormat(SteadyTime.FORMAT);
-    }
-
-    /** Scripts can express only the data formats of steps and of purges. */
     SimSettings withFormat(int format) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format, purges);
     }
 
-    boolean steps() {
-        return format > 0;
-    }
-
-    boolean purges() {
-        return Feature.PURGES.isActive(format);
+    SimSettings withPurges() {
+        return new SimSettings(
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format, true);
     }
 
     /** With the throughput optimizations. */
     SimSettings forThroughput() {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, true, effects, format);
+                pace, snapshots, leaseMillis, joiners, decides, true, effects, format, purges);
     }
 
     /** With random snapshot intervals. */
@@ -165,7 +171,7 @@ record SimSettings(
 
     SimSettings withLease(long leaseMillis) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format, purges);
     }
 
     /**
@@ -182,12 +188,9 @@ record SimSettings(
                 numbers[0], everyBytes, 3, numbers[1], tailBytes, heldBytes, 2, 300);
     }
 
-    /** The versions that each replica reports to its leader. */
+    /** What each replica reports to its leader. */
     Program program() {
-        if (steps()) return new Program(false, 1, format);
-        return decides
-                ? new Program(false, 1, effects ? Feature.EFFECTS.format() : 1)
-                : Program.VOTER;
+        return new Program(false, 1, format);
     }
 
     /** Every leader starts with the speculative state {@code plain}, unless it decides. */
@@ -230,7 +233,8 @@ record SimSettings(
                                 parsed.decides,
                                 parsed.tuned,
                                 parsed.effects,
-                                parsed.format);
+                                parsed.format,
+                                parsed.purges);
             } else if (words[i].startsWith("snapshots=")) {
                 String[] numbers = words[i].substring("snapshots=".length()).split("/");
                 parsed = parsed.with(snapshots(ints(numbers)));
@@ -244,10 +248,10 @@ record SimSettings(
                 parsed = parsed.deciding();
             } else if (words[i].equals("effects")) {
                 parsed = parsed.withEffects();
-            } else if (words[i].equals("steps")) {
-                parsed = parsed.withSteps();
+            } else if (words[i].startsWith("format=")) {
+                parsed = parsed.withFormat(Integer.parseInt(word.substring("format=".length())));
             } else if (words[i].equals("purges")) {
-                parsed = parsed.withFormat(Feature.PURGES.format());
+                parsed = parsed.withPurges();
             } else if (words[i].equals("tuned")) {
                 parsed = parsed.forThroughput();
             } else throw new IllegalArgumentException("no setting of a world: " + words[i]);
@@ -267,7 +271,8 @@ record SimSettings(
         if (joiners > 0) words += " joiners=" + joiners;
         if (decides) words += " decides";
         if (effects) words += " effects";
-        if (steps()) words += purges() ? " purges" : " steps";
+        if (format != Feature.OLDEST_FORMAT) words += " format=" + format;
+        if (purges) words += " purges";
         if (tuned) words += " tuned";
         if (!takesSnapshots()) return words;
         return words

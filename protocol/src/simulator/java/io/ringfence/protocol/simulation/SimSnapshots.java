@@ -59,10 +59,12 @@ final class SimSnapshots {
             // The state is immutable, so entries applied meanwhile do not affect it.
             boolean sized = world.settings().tuned();
             long bytes = sized ? 100L << (a.at().index().value() / 16 % 5) : SimStore.BYTES;
-            Snapshot taken = SimStore.describe(a.at(), n.digest, n.chain, bytes);
+            boolean segmented = world.settings().purges();
+            Snapshot taken = SimStore.describe(a.at(), segmented, n.digest, n.chain, bytes);
             ledger.divergence().onTaken(n, taken);
             n.taker.take(
-                    n, new SimStore.Write(taken, SimStore.content(a.at(), n.digest, n.chain), 0));
+                    n,
+                    new SimStore.Write(taken, SimStore.content(segmented, n.digest, n.chain), 0));
         } else if (action instanceof Action.Restore a) {
             restore(n, a.snapshot());
         } else if (action instanceof Action.DropChunks a) {

@@ -4,7 +4,6 @@ import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.ChunkRanges;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
@@ -86,8 +85,8 @@ final class SimStore {
     final Deque<Job> jobs = new ArrayDeque<>();
 
     /** Serializes the state machine's state into three chunks. */
-    static List<Payload> content(LogPosition at, long digest, long chain) {
-        String end = Feature.SEGMENTS.isActive(at.format()) ? HEAD : "";
+    static List<Payload> content(boolean segmented, long digest, long chain) {
+        String end = segmented ? HEAD : "";
         byte[] bytes = (hex(digest) + hex(chain) + end).getBytes(StandardCharsets.UTF_8);
         int each = bytes.length / CHUNKS;
         List<Payload> chunks = new ArrayList<>();
@@ -122,8 +121,9 @@ final class SimStore {
         return new Digest(hex(chain).substring(8));
     }
 
-    static Snapshot describe(LogPosition at, long digest, long chain, long bytes) {
-        List<Payload> content = content(at, digest, chain);
+    static Snapshot describe(
+            LogPosition at, boolean segmented, long digest, long chain, long bytes) {
+        List<Payload> content = content(segmented, digest, chain);
         Snapshot head =
                 new Snapshot(
                         at,
@@ -132,9 +132,7 @@ final class SimStore {
                         digestOf(content),
                         content.size(),
                         bytes);
-        return Feature.SEGMENTS.isActive(at.format())
-                ? head.withSegments(SimSegments.CHUNKS, SimSegments.BYTES)
-                : head;
+        return segmented ? head.withSegments(SimSegments.CHUNKS, SimSegments.BYTES) : head;
     }
 
     /**

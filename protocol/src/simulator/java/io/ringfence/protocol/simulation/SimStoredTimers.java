@@ -7,7 +7,6 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.TimerWindow;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -97,19 +96,17 @@ final class SimStoredTimers {
     private record Storing(SimStoredTimers disk, SimNode node, Decider<EntryId> plain)
             implements Decider<State> {
         @Override
-        public EncodedDecision<State> decide(State state, Entry command, int version, int format) {
+        public EncodedDecision<State> decide(State state, Entry command, int version) {
             disk.owners.onDecided(command);
-            EncodedDecision<EntryId> made = plain.decide(state.plain(), command, version, format);
-            return format < Feature.EFFECTS.format()
-                    ? with(made, new State(made.after(), state.timers()))
-                    : storing(state, made, made.effects());
+            EncodedDecision<EntryId> made = plain.decide(state.plain(), command, version);
+            return storing(state, made, made.effects());
         }
 
         @Override
         public EncodedDecision<State> onTimer(
-                State state, String key, EntryId id, long stampMillis, int version, int format) {
+                State state, String key, EntryId id, long stampMillis, int version) {
             EncodedDecision<EntryId> made =
-                    plain.onTimer(state.plain(), key, id, stampMillis, version, format);
+                    plain.onTimer(state.plain(), key, id, stampMillis, version);
             return storing(state, made, made.effects().firing(key, stampMillis));
         }
 
@@ -157,13 +154,12 @@ final class SimStoredTimers {
         }
 
         @Override
-        public boolean hasTimersByKey(int format) {
+        public boolean hasTimersByKey() {
             return disk.owners.isActive();
         }
 
         @Override
-        public List<ScheduledTimer> timersOf(
-                State state, Payload command, int format, PendingEffects heap) {
+        public List<ScheduledTimer> timersOf(State state, Payload command, PendingEffects heap) {
             return Stream.concat(state.timers().disk().values().stream(), heap.timers().stream())
                     .filter(
                             timer ->
@@ -189,7 +185,7 @@ final class SimStoredTimers {
         }
 
         @Override
-        public EncodedDecision<State> postponed(State state, ScheduledTimer later, int format) {
+        public EncodedDecision<State> postponed(State state, ScheduledTimer later) {
             List<Change> changes =
                     List.of(
                             state.timers().due(state.timers().disk().get(later.key())),
@@ -207,18 +203,18 @@ final class SimStoredTimers {
         }
 
         @Override
-        public Optional<String> unreadable(EncodedDecision<State> decision, int format) {
-            return plain.unreadable(with(decision, decision.after().plain()), format);
+        public Optional<String> unreadable(EncodedDecision<State> decision) {
+            return plain.unreadable(with(decision, decision.after().plain()));
         }
 
         @Override
-        public Optional<String> keyOf(Payload command, int format) {
-            return plain.keyOf(command, format);
+        public Optional<String> keyOf(Payload command) {
+            return plain.keyOf(command);
         }
 
         @Override
-        public Growth declaredGrowth(Payload command, int format) {
-            return plain.declaredGrowth(command, format);
+        public Growth declaredGrowth(Payload command) {
+            return plain.declaredGrowth(command);
         }
 
         @Override
@@ -229,11 +225,6 @@ final class SimStoredTimers {
         @Override
         public EffectsLimits limits() {
             return plain.limits();
-        }
-
-        @Override
-        public boolean usesEffects() {
-            return plain.usesEffects();
         }
     }
 }

@@ -60,8 +60,9 @@ public final class SimulatedGroup {
                         .with("decisions", false)
                         .with("effects", false)
                         .with("one voter", false)
-                        // Its time passes by seconds, without steps of the clock in the log.
-                        .with("data format of steps", false)
+                        .with(SimOldLog.FEATURE, false)
+                        .with(SimSettings.NEWEST_FORMAT, false)
+                        // Its time passes by seconds.
                         .with("outages", false)
                         .with("long pauses", false)
                         .with("wrong clocks", false)

@@ -24,6 +24,7 @@ final class Simulation extends SimTurns {
     /** The features of every run, in the order in which they are called. */
     static final List<Function<Simulation, SimFeature>> FEATURES =
             List.of(
+                    SimOldLog::new,
                     SimLoad::new,
                     SimClocks::new,
                     SimDates::new,

@@ -4,6 +4,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
@@ -141,6 +142,10 @@ final class SnapshotLedger {
 
     /** Called when a replica starts a snapshot of the state that it has just reached. */
     void onPosition(SimNode node, LogPosition at) {
+        Ledger.check(
+                at.format() >= Feature.OLDEST_FORMAT,
+                SimOldLog.CONVERTED,
+                () -> node.id + " takes a snapshot at " + at.id());
         boolean nearLimit = node.state.log().sizeBytes() > node.logLimit.highBytes();
         Ledger.check(
                 nearLimit || model.isPosition(settings, Index.of(node.applied)),

@@ -5,8 +5,8 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.ReadTime;
@@ -164,7 +164,8 @@ final class TimeLedger {
         long steady = entry.stampMillis() - log.stepsMillis(entry.index());
         long gained = last == null ? Long.MIN_VALUE : gainedMicros(last, steady);
         long excused = last == null ? 0 : last.stamped().excusedMillis();
-        if (gained > 0 && (log.format(previous) < SteadyTime.FORMAT || isUnmeasured(n, entry))) {
+        if (gained > 0
+                && (log.format(previous) < Feature.OLDEST_FORMAT || isUnmeasured(n, entry))) {
             excused += gained / 1_000 + 1;
             gained = 0;
         }

@@ -11,6 +11,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
@@ -45,7 +46,6 @@ import java.util.stream.Stream;
  * word {@code @a} gives a command the key {@code a}.
  */
 final class EffectsFixture {
-    static final Program KNOWS = new Program(false, 1, Feature.EFFECTS.format());
 
     /** The third event fills an outbox. */
     private static final int OUTBOX_BYTES = 700;
@@ -54,21 +54,15 @@ final class EffectsFixture {
     private long requests;
 
     private record Machine(
-            boolean usesEffects,
-            EffectsLimits limits,
-            TypeReaders readers,
-            Set<String> onDisk,
-            Set<String> faulty)
+            EffectsLimits limits, TypeReaders readers, Set<String> onDisk, Set<String> faulty)
             implements DecidingState.Decider<String> {
         @Override
         public Machine readBy(TypeReaders now) {
-            return now.equals(readers)
-                    ? this
-                    : new Machine(usesEffects, limits, now, onDisk, faulty);
+            return now.equals(readers) ? this : new Machine(limits, now, onDisk, faulty);
         }
 
         @Override
-        public boolean isLoaded(String state, Payload command, int format) {
+        public boolean isLoaded(String state, Payload command) {
             return !onDisk.contains(command.utf8());
         }
 
@@ -79,7 +73,7 @@ final class EffectsFixture {
 
         /** No other release reads an event that ends with "new", or a message with "unreadable". */
         @Override
-        public Optional<String> unreadable(EncodedDecision<String> decision, int format) {
+        public Optional<String> unreadable(EncodedDecision<String> decision) {
             boolean isNew =
                     decision.events().stream().anyMatch(e -> e.utf8().endsWith("new"))
                             || decision.effects().sent().stream()
@@ -89,22 +83,21 @@ final class EffectsFixture {
         }
 
         @Override
-        public EncodedDecision<String> decide(
-                String state, Entry command, int version, int format) {
+        public EncodedDecision<String> decide(String state, Entry command, int version) {
             String text = ((Content.Command) command.content()).payload().utf8();
             return decision(text, faulty.contains(text) ? "fail" : text, command.stampMillis());
         }
 
         @Override
         public EncodedDecision<String> onTimer(
-                String state, String key, EntryId id, long stampMillis, int version, int format) {
+                String state, String key, EntryId id, long stampMillis, int version) {
             String command =
                     key.startsWith("again") ? "schedule " + key + " 0" : key.replace('-', ' ');
             return decision("timer " + key, command, stampMillis);
         }
 
         @Override
-        public Optional<String> keyOf(Payload command, int format) {
+        public Optional<String> keyOf(Payload command) {
             return Stream.of(command.utf8().split(" ", -1))
                     .filter(word -> word.startsWith("@"))
                     .map(word -> word.substring(1))
@@ -160,7 +153,7 @@ final class EffectsFixture {
         }
 
         @Override
-        public Growth declaredGrowth(Payload command, int format) {
+        public Growth declaredGrowth(Payload command) {
             if (command.utf8().endsWith(" harmless")) return Growth.NONE;
             return command.utf8().endsWith(" harmful") ? Growth.GROWS : Growth.UNKNOWN;
         }
@@ -173,14 +166,13 @@ final class EffectsFixture {
         }
     }
 
-    /** The flag {@code declared} says whether the application declares timers or outboxes. */
-    static DecidingState<String> state(boolean declared) {
-        return state(declared, EffectsLimits.ofOutbox(OUTBOX_BYTES), 1);
+    static DecidingState<String> state() {
+        return state(EffectsLimits.ofOutbox(OUTBOX_BYTES), Feature.OLDEST_FORMAT);
     }
 
-    private static DecidingState<String> state(boolean declared, EffectsLimits limits, int format) {
+    private static DecidingState<String> state(EffectsLimits limits, int format) {
         return new DecidingState<>(
-                new Machine(declared, limits, TypeReaders.NONE, new TreeSet<>(), new TreeSet<>()),
+                new Machine(limits, TypeReaders.NONE, new TreeSet<>(), new TreeSet<>()),
                 "",
                 Sessions.NONE,
                 format,
@@ -189,21 +181,11 @@ final class EffectsFixture {
     }
 
     EffectsFixture() {
-        this(KNOWS, false);
+        this(Program.OLDEST, state());
     }
 
     EffectsFixture(EffectsLimits limits) {
-        this(KNOWS, KNOWS, state(false, limits, 1));
-    }
-
-    EffectsFixture(Program r3, boolean declared) {
-        this(KNOWS, r3, state(declared));
-    }
-
-    /** A leader in the data format that messages need. */
-    static EffectsFixture ofPartition(EffectsLimits limits) {
-        Program all = new Program(false, 1, Feature.TRACKING.format());
-        return new EffectsFixture(all, all, state(true, limits, all.format()));
+        this(Program.OLDEST, state(limits, Feature.OLDEST_FORMAT));
     }
 
     /** A leader that has activated that release. */
@@ -212,22 +194,19 @@ final class EffectsFixture {
     }
 
     static EffectsFixture running(Program all, EffectsLimits limits) {
-        return new EffectsFixture(all, all, state(true, limits, all.format()));
+        return new EffectsFixture(all, state(limits, all.format()));
     }
 
     /** A leader that has found those timers and outboxes. */
     static EffectsFixture resuming(Program all, PendingEffects found) {
-        DecidingState.Decider<String> machine = state(true).machine();
+        DecidingState.Decider<String> machine = state().machine();
         return new EffectsFixture(
-                all, all, new DecidingState<>(machine, "", Sessions.NONE, all.format(), found, 0));
+                all, new DecidingState<>(machine, "", Sessions.NONE, all.format(), found, 0));
     }
 
-    EffectsFixture(Program others, Program r3, DecidingState<?> state) {
-        leader =
-                LeaderFixture.fencingWithEvents("1/1")
-                        .opened(asVoter(R1), "1/1", others)
-                        .opened(asVoter(R2), "1/1", others)
-                        .opened(asVoter(R3), "1/1", r3);
+    EffectsFixture(Program all, DecidingState<?> state) {
+        leader = LeaderFixture.fencingWithEvents("1/1 1/2 1/3");
+        for (ReplicaId each : List.of(R1, R2, R3)) leader.opened(asVoter(each), "1/3", all);
         commit();
         leader.on(new MachineMessage.StateTaken(id("5/4"), state)).after(1);
         commit();

@@ -27,7 +27,7 @@ class EffectsLimitsTest {
     private static final String ERROR = "e".repeat(400);
 
     private final EffectsFixture group =
-            EffectsFixture.ofPartition(new EffectsLimits(LIMIT, SHARE, Long.MAX_VALUE));
+            new EffectsFixture(new EffectsLimits(LIMIT, SHARE, Long.MAX_VALUE));
 
     private long bytes(String outbox) {
         return group.pending().outbox(outbox).sizeBytes();

@@ -16,8 +16,8 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.SnapshotSettings;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a release becomes active: by itself, for an operator, or in a partition. */
 class LeaderActivationTest {
-    private static final Program WITHOUT_SHAPES = new Program(false, 1, SteadyTime.FORMAT);
+    private static final Program WITHOUT_SHAPES = Program.OLDEST;
 
     private LeaderFixture leader;
 
@@ -113,7 +113,7 @@ class LeaderActivationTest {
     }
 
     @Test
-    void aGroupLearnsItsFirstShapeWhenTheLastEarlierBuildIsGone() {
+    void aGroupLearnsItsFirstShapeOnceAllMembersReportOne() {
         start(LeaderFixture.fencing(""), A, A, WITHOUT_SHAPES);
         assertActive(WITHOUT_SHAPES);
 
@@ -136,7 +136,7 @@ class LeaderActivationTest {
                         B.shape().text(), new TreeMap<>(Map.of("Order.a", "1", "Order.b", "2")));
         start(A);
 
-        leader.restarted(new Program(false, 1, TypeShape.FORMAT, declared, false), R1, R2, R3);
+        leader.restarted(new Program(false, 1, Feature.OLDEST_FORMAT, declared, false), R1, R2, R3);
 
         assertThat(log().shape().defaults()).isEqualTo(Map.of("Order.b", "2"));
     }
@@ -150,16 +150,16 @@ class LeaderActivationTest {
 
     @Test
     void aGroupThatCannotServeWithoutAVersionNeedsNoOperator() {
-        start(LeaderFixture.fencingWithEvents("1/1"), manual(A), manual(A), manual(A));
+        start(LeaderFixture.fencingWithEvents(""), manual(A), manual(A), manual(A));
 
         assertActive(A);
     }
 
     @Test
     void oneManualMemberHoldsBackTheVersionTheFormatAndTheShape() {
-        Program next = new Program(false, 2, TypeShape.FORMAT, B.shape(), false);
+        Program next = new Program(false, 2, Feature.OLDEST_FORMAT, B.shape(), false);
         start(WITHOUT_SHAPES);
-        leader.restarted(manual(next), R3).restarted(next, R1, R2);
+        leader.propose(9).restarted(manual(next), R3).restarted(next, R1, R2);
         assertActive(WITHOUT_SHAPES);
 
         leader.on(new Local.Activate(1));
@@ -198,9 +198,10 @@ class LeaderActivationTest {
 
     @Test
     void aPartitionFollowsItsGroupAndNeverItsOwnMembers() {
-        Program next = new Program(false, 2, TypeShape.FORMAT, B.shape(), true);
+        Program next = new Program(false, 2, Feature.OLDEST_FORMAT, B.shape(), true);
         startPartition(A);
-        leader.restarted(new Program(false, 2, TypeShape.FORMAT, B.shape(), false), R1, R2, R3);
+        leader.restarted(
+                new Program(false, 2, Feature.OLDEST_FORMAT, B.shape(), false), R1, R2, R3);
         assertActive(A);
 
         leader.restarted(next, R1).streamUnknown(R3).on(activated(next));
@@ -242,7 +243,7 @@ class LeaderActivationTest {
 
         leader.on(activated(A)).on(activated(Program.VOTER));
         leader.restarted(C, R1).on(activated(A));
-        leader.on(activated(new Program(false, 1, TypeShape.FORMAT)));
+        leader.on(activated(new Program(false, 1, Feature.OLDEST_FORMAT)));
 
         assertActive(B);
         assertThat(leader.lastIndex()).isEqualTo(last);

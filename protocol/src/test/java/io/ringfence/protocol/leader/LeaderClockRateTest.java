@@ -11,8 +11,8 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Report;
@@ -50,10 +50,10 @@ class LeaderClockRateTest {
     @BeforeEach
     void serve() {
         for (ReplicaId each : List.of(R1, R2, R3)) {
-            leader.opened(asVoter(each), "0/0", new Program(false, 1, SteadyTime.FORMAT));
+            leader.opened(asVoter(each), "0/0", Program.OLDEST);
         }
         pass(1_000);
-        assertThat(leader.replication().log().format()).isEqualTo(SteadyTime.FORMAT);
+        assertThat(leader.replication().log().format()).isEqualTo(Feature.OLDEST_FORMAT);
     }
 
     private long time() {
@@ -168,7 +168,7 @@ class LeaderClockRateTest {
         pass(5_000);
         long before = steadyAheadMillis();
 
-        leader.opened(asVoter(R3), "0/0", new Program(false, 1, SteadyTime.FORMAT));
+        leader.opened(asVoter(R3), "0/0", Program.OLDEST);
         acknowledge(R3, new ClockReading(realMillis, OptionalLong.empty(), r3.nowMillis), 0);
         pass(HEARTBEAT_MILLIS);
 

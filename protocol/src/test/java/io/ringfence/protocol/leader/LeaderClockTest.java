@@ -17,8 +17,8 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Round;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -73,12 +73,12 @@ class LeaderClockTest {
     }
 
     /** A leader that serves at the time LAST, and whose voters have right clocks. */
-    private void serve(int format) {
+    private void serve() {
         vote(R1, "1/2", LAST, RESTARTED);
         vote(R2, "1/2", LAST, RESTARTED);
-        adopt(format);
+        adopt(Feature.OLDEST_FORMAT);
         for (ReplicaId each : List.of(R1, R2, R3)) {
-            leader.opened(asVoter(each), "1/2", new Program(false, 1, format));
+            leader.opened(asVoter(each), "1/2", Program.OLDEST);
             respond(each, LAST);
         }
         assertThat(leader.state().fence()).isPresent();
@@ -154,7 +154,7 @@ class LeaderClockTest {
             String why, long wall1, long wall2, Long age1, Long age2, long elapsed, long step) {
         vote(R1, "1/2", LAST + wall1 * 1_000, seconds(age1));
         vote(R2, "1/2", LAST + wall2 * 1_000, seconds(age2));
-        adopt(SteadyTime.FORMAT);
+        adopt(Feature.OLDEST_FORMAT);
 
         assertThat(log().stampAt(Index.of(3))).as(why).isEqualTo(LAST + elapsed * 1_000);
         assertThat(log().stepsMillis()).isEqualTo(step * 1_000);
@@ -170,7 +170,7 @@ class LeaderClockTest {
     void theGapIsAStepIfOnlyAVoterWithoutTheLastEntryKeptRunning() {
         vote(R1, "1/2", LAST + HOUR, RESTARTED);
         vote(R2, "1/1", LAST + HOUR, OptionalLong.of(6_000));
-        adopt(SteadyTime.FORMAT);
+        adopt(Feature.OLDEST_FORMAT);
 
         assertThat(log().steadyMillis()).isEqualTo(LAST);
         assertThat(log().stampMillis()).isEqualTo(LAST + HOUR);
@@ -195,19 +195,20 @@ class LeaderClockTest {
     }
 
     @Test
-    void withoutTheDataFormatOfStepsAStepCountsAsElapsed() {
+    void aStepInAnOldLogIsRecordedAfterTheConversion() {
         vote(R1, "1/2", LAST + HOUR, OptionalLong.of(5_000));
         vote(R2, "1/2", LAST + HOUR, OptionalLong.of(5_000));
-        adopt(SteadyTime.FORMAT - 1);
+        adopt(2);
 
-        assertThat(log().steadyMillis()).isEqualTo(LAST + HOUR);
-        assertThat(leader.lastIndex()).isEqualTo(3);
+        assertThat(log().steadyMillis()).isEqualTo(LAST + 5_000);
+        assertThat(log().entry(Index.of(5)).content())
+                .isEqualTo(new Content.ClockStep(HOUR - 5_000));
     }
 
     @ParameterizedTest
     @CsvSource({"720, 0, 0", "0, 720, 0", "-720, 0, 0", "720, -720, 0"})
     void oneClockThatIsAheadChangesNothing(long r1, long r2, long r3) {
-        serve(SteadyTime.FORMAT);
+        serve();
 
         heartbeat(r1 * HOUR, r2 * HOUR, r3 * HOUR);
         leader.propose(1);
@@ -217,7 +218,7 @@ class LeaderClockTest {
 
     @Test
     void aStepOfMostClocksMovesTheDateButNotSteadyTime() {
-        serve(SteadyTime.FORMAT);
+        serve();
 
         heartbeat(0, HOUR, MONTH);
 
@@ -231,19 +232,8 @@ class LeaderClockTest {
     }
 
     @Test
-    void aServingLeaderWithoutTheDataFormatOfStepsWritesNothingForAStep() {
-        serve(SteadyTime.FORMAT - 1);
-
-        heartbeat(0, HOUR, HOUR);
-
-        assertThat(leader.actions(LeaderAction.Report.class)).asString().contains("data format 3");
-        assertThat(time()).isEqualTo(LAST + 100 + HOUR);
-        assertThat(leader.lastIndex()).isEqualTo(3);
-    }
-
-    @Test
     void aSmallLagShrinksByAThousandthWithoutAnEntry() {
-        serve(SteadyTime.FORMAT);
+        serve();
 
         for (int i = 0; i < 100; i++) heartbeat(500, 500, 500);
 
@@ -253,7 +243,7 @@ class LeaderClockTest {
 
     @Test
     void aReadingIsDroppedAfterTheCheckQuorumInterval() {
-        serve(SteadyTime.FORMAT);
+        serve();
         heartbeat(0, 0, MONTH);
         for (int i = 0; i < 10; i++) {
             leader.after(100);
@@ -269,7 +259,7 @@ class LeaderClockTest {
 
     @Test
     void aVoterOfAnEarlierBuildAgreesWithTheLeader() {
-        serve(SteadyTime.FORMAT - 1);
+        serve();
         leader.after(100).acknowledged(R2, 3);
 
         leader.wallJumps(HOUR);
@@ -287,7 +277,7 @@ class LeaderClockTest {
                         new TreeMap<>());
         vote(R1, "1/2", LAST, RESTARTED);
         vote(R2, "1/2", LAST, RESTARTED);
-        adopt(SteadyTime.FORMAT, new Content.MembersChanged(joint));
+        adopt(Feature.OLDEST_FORMAT, new Content.MembersChanged(joint));
 
         heartbeat(MONTH, HOUR, MONTH);
 
@@ -297,7 +287,7 @@ class LeaderClockTest {
     @Test
     @DisplayName("§13.13 The replicated clock keeps its speed when the wall clocks are set back")
     void theClockNeverGoesBack() {
-        serve(SteadyTime.FORMAT);
+        serve();
 
         heartbeat(-HOUR, -HOUR, -HOUR);
         leader.after(50).propose(1);
@@ -309,7 +299,7 @@ class LeaderClockTest {
 
     @Test
     void aCommandIsStampedWithTheTimeAfterItArrived() {
-        serve(SteadyTime.FORMAT);
+        serve();
         LeaderState later = LeaderRules.at(leader.state(), new Moment(1 + 7, LAST + 7));
 
         LeaderState after =
@@ -320,7 +310,7 @@ class LeaderClockTest {
 
     @Test
     void aClockThatDiffersByMoreThanTwoSecondsIsNamed() {
-        serve(SteadyTime.FORMAT);
+        serve();
 
         heartbeat(2_000, 0, -2_000);
         assertThat(report().warnings()).isEmpty();
@@ -335,7 +325,7 @@ class LeaderClockTest {
 
     @Test
     void ofTwoClocksTheOneThatDiffersFromTheReplicatedTimeIsNamed() {
-        serve(SteadyTime.FORMAT);
+        serve();
         for (int i = 0; i < 10; i++) {
             leader.after(100);
             respond(R1, time());

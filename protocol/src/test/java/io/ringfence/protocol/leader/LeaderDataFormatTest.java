@@ -4,163 +4,130 @@ import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
+import static io.ringfence.protocol.Replicas.entriesIn;
 import static io.ringfence.protocol.Replicas.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
-import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
+import io.ringfence.protocol.Releases;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
-import io.ringfence.protocol.SteadyTime;
-import io.ringfence.protocol.effects.EncodedDecision;
-import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.Local;
-import io.ringfence.protocol.message.MachineMessage;
-import io.ringfence.protocol.session.DecidingState;
-import io.ringfence.protocol.session.Sessions;
-import java.util.Optional;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a data format becomes active, and which replicas can serve in it. */
+/** How an old log is converted, when the newest data format is activated, and who serves in it. */
 class LeaderDataFormatTest {
-    private static final Program EARLIER = new Program(false, 1, 0);
-    private static final Program LATER = new Program(false, 1, 1);
-    private static final Program STEPS = new Program(false, 1, SteadyTime.FORMAT);
+    private static final Program NEWEST = new Program(false, 1, Feature.HIGHEST_FORMAT);
+    private static final Content CONVERSION = new Content.VersionRaised(1, Feature.OLDEST_FORMAT);
 
-    private static LeaderFixture opened(LeaderFixture scene, Program r1, Program r2, Program r3) {
-        return scene.opened(asVoter(R1), "1/1", r1)
-                .opened(asVoter(R2), "1/1", r2)
-                .opened(asVoter(R3), "1/1", r3);
+    private static LeaderFixture opened(LeaderFixture scene, Program program, ReplicaId... all) {
+        for (ReplicaId each : all) scene.opened(asVoter(each), "1/2", program);
+        return scene;
     }
 
-    private static LeaderFixture fencing(Program r1, Program r2, Program r3) {
-        return opened(LeaderFixture.fencing("1/1"), r1, r2, r3);
-    }
-
-    private static void restart(LeaderFixture scene, ReplicaId replica, Program program) {
-        scene.streamUnknown(replica).opened(asVoter(replica), "1/1", program);
-    }
-
-    private static Content last(LeaderFixture scene) {
+    private static List<Content> appended(LeaderFixture scene) {
         Log log = scene.replication().log();
-        return log.entry(log.lastId().index()).content();
-    }
-
-    @Test
-    void theFormatRisesWhenTheLastMemberIsUpgraded() {
-        LeaderFixture scene = fencing(LATER, LATER, EARLIER);
-        scene.acknowledged(R1, 4).acknowledged(R2, 4).after(5);
-        assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
-        assertThat(scene.replication().log().format()).isZero();
-        restart(scene, R3, LATER);
-        assertThat(last(scene)).isEqualTo(new Content.VersionRaised(1, 1, true));
-        assertThat(scene.after(5).lastIndex()).as("only once").isEqualTo(5);
+        Index fence = scene.replication().fence();
+        return log.range(fence, log.lastId().index()).stream().map(Entry::content).toList();
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "1, 1", "2, 1"})
-    void aMemberWithoutClockStepsKeepsTheGroupInItsFormat(int reported, int kept) {
-        LeaderFixture scene = fencing(STEPS, STEPS, new Program(false, 1, reported));
-        scene.acknowledged(R1, 4).acknowledged(R2, 4).after(5);
-        assertThat(scene.replication().log().format()).isEqualTo(kept);
-        restart(scene, R3, STEPS);
-        assertThat(scene.replication().log().format()).isEqualTo(SteadyTime.FORMAT);
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void anOldLogIsConvertedAtOnceWhileAMemberIsDown(int format) {
+        LeaderFixture scene = LeaderFixture.campaigning().adopting(entriesIn(format, "1/1 1/2"));
+        assertThat(appended(scene)).containsExactly(CONVERSION, new Content.SnapshotMarker());
+
+        opened(scene, NEWEST, R1, R2).acknowledged(R1, 4).acknowledged(R2, 2);
+        assertThat(scene.phase()).isEqualTo(LeaderPhase.FENCING);
+        scene.acknowledged(R2, 3).after(5);
+        assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
+        assertThat(appended(scene)).hasSize(2);
     }
 
     @Test
-    void aBuiltInStateMachineOfAnEarlierBuildCannotServeWithClockSteps() {
-        LeaderFixture scene = fencing(STEPS, STEPS, STEPS);
-        restart(scene, R1, EARLIER);
-        scene.acknowledged(R2, 3).acknowledged(R1, 3);
-        assertThat(scene.actions(LeaderAction.HandOver.class))
-                .singleElement()
-                .asString()
-                .contains("uses data format 3");
+    void aConversionLeavesTheVersionTheShapeAndTheNewestFormatToTheOperator() {
+        Program manual = new Program(false, 2, Feature.HIGHEST_FORMAT, Releases.A.shape(), true);
+        LeaderFixture scene = LeaderFixture.campaigning().adopting(entriesIn(0, "1/1 1/2"));
+
+        opened(scene, manual, R1, R2, R3).acknowledged(R1, 4).acknowledged(R2, 4).after(5);
+
+        assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
+        assertThat(appended(scene)).containsExactly(CONVERSION, new Content.SnapshotMarker());
     }
 
     @Test
-    void theStateIsReorderedOnlyIfASnapshotMayExist() {
+    void aConversionKeepsTheActiveVersionAndShape() {
+        Content active = new Content.VersionRaised(3, 4, false, Releases.A.shape());
+        LeaderFixture scene =
+                LeaderFixture.campaigning().adopting(List.of(Entry.of(id("1/1"), 1, active)));
+
+        assertThat(appended(scene))
+                .startsWith(
+                        new Content.VersionRaised(
+                                3, Feature.OLDEST_FORMAT, false, Releases.A.shape()));
+    }
+
+    @Test
+    void theSpeculativeStateIsTakenAfterTheConversion() {
+        LeaderFixture scene =
+                LeaderFixture.campaigning().withEvents().adopting(entriesIn(2, "1/1 1/2"));
+
+        assertThat(scene.actions(LeaderAction.TakeState.class))
+                .containsExactly(new LeaderAction.TakeState(id("5/3")));
+        assertThat(appended(scene)).startsWith(CONVERSION);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1/1 1/2 1/3, false", "0, 1/1 1/2 1/3 1/4, true", "1, 1/1 1/2 1/3 1/4, false"})
+    void theStateIsReorderedOnlyIfASnapshotMayExistInTheFirstFormat(
+            int format, String log, boolean reorders) {
         SnapshotSettings everyFour = new SnapshotSettings(4, 0, 2, 0, 10_000, 100_000, 2, 300);
-        LeaderFixture young = opened(LeaderFixture.fencing("1/1", everyFour), LATER, LATER, LATER);
-        assertThat(young.replication().log().entry(Index.of(3)).content())
-                .isEqualTo(new Content.VersionRaised(1, 1, false));
-        LeaderFixture old = LeaderFixture.fencing("1/1 1/2 1/3", everyFour);
-        assertThat(
-                        opened(old, LATER, LATER, LATER)
-                                .replication()
-                                .log()
-                                .entry(Index.of(5))
-                                .content())
-                .isEqualTo(new Content.VersionRaised(1, 1, true));
+
+        LeaderFixture scene = LeaderFixture.campaigning(everyFour).adopting(entriesIn(format, log));
+
+        assertThat(appended(scene))
+                .startsWith(new Content.VersionRaised(1, Feature.OLDEST_FORMAT, reorders));
     }
 
     @Test
-    void aMemberThatIsRestartingMayComeBackOnTheEarlierBuild() {
-        LeaderFixture scene = fencing(LATER, LATER, EARLIER);
-        scene.streamUnknown(R2);
-        restart(scene, R3, LATER);
-        assertThat(scene.after(5).replication().log().format()).isZero();
-        scene.opened(asVoter(R2), "1/1", LATER);
-        assertThat(scene.replication().log().format()).isEqualTo(1);
+    void theNewestFormatWaitsForTheLastMemberAndForOneThatIsRestarting() {
+        LeaderFixture scene = opened(LeaderFixture.fencing("1/1 1/2"), NEWEST, R1, R2);
+        opened(scene, Program.OLDEST, R3).streamUnknown(R2).restarted(NEWEST, R3).after(5);
+        assertThat(appended(scene)).containsExactly(new Content.NoOp());
+
+        opened(scene, NEWEST, R2).after(5);
+        assertThat(appended(scene))
+                .containsExactly(
+                        new Content.NoOp(), new Content.VersionRaised(1, Feature.HIGHEST_FORMAT));
     }
 
     @Test
     void aVersionRisesWithoutLoweringTheFormat() {
-        LeaderFixture scene = fencing(LATER, new Program(false, 2, 1), new Program(false, 2, 1));
-        restart(scene, R1, new Program(false, 2, 0));
-        assertThat(last(scene)).isEqualTo(new Content.VersionRaised(2, 1));
+        LeaderFixture scene = opened(LeaderFixture.fencing("1/1 1/2"), NEWEST, R1, R2, R3);
+
+        scene.restarted(new Program(false, 2, Feature.OLDEST_FORMAT), R2, R3, R1);
+
+        assertThat(appended(scene)).endsWith(new Content.VersionRaised(2, Feature.HIGHEST_FORMAT));
     }
 
     @Test
     void aReplicaThatDoesNotKnowTheFormatCannotServe() {
-        Program newest = new Program(false, 1, 2);
-        LeaderFixture scene =
-                opened(LeaderFixture.fencingWithEvents("1/1"), newest, newest, newest);
-        scene.acknowledged(R1, 4).acknowledged(R2, 4);
-        scene.on(new MachineMessage.StateTaken(id("5/4"), EffectsFixture.state(true))).after(1);
-        scene.streamUnknown(R1).opened(asVoter(R1), "5/4", LATER);
-        scene.acknowledged(R2, 5);
+        LeaderFixture scene = opened(LeaderFixture.fencing("1/1 1/2"), NEWEST, R1, R2, R3);
+
+        scene.restarted(Program.OLDEST, R1).acknowledged(R2, 4);
+
         assertThat(scene.actions(LeaderAction.HandOver.class))
                 .singleElement()
                 .asString()
-                .contains("r1 supports data formats up to 1", "uses data format 2");
-    }
-
-    @Test
-    void aReplicaThatReportsNoFormatServesOnlyIfItCouldStoreTheEntry() {
-        LeaderFixture refuses = fencing(LATER, LATER, LATER);
-        restart(refuses, R1, EARLIER);
-        refuses.acknowledged(R2, 3).acknowledged(R1, 2);
-        assertThat(refuses.actions(LeaderAction.HandOver.class)).hasSize(1);
-
-        LeaderFixture builtIn = fencing(LATER, LATER, LATER);
-        restart(builtIn, R1, EARLIER);
-        builtIn.acknowledged(R2, 3).acknowledged(R1, 3);
-        assertThat(builtIn.phase()).isEqualTo(LeaderPhase.SERVING);
-    }
-
-    @Test
-    void aCommandIsDecidedInTheFormatOfItsPlaceInTheLog() {
-        LeaderFixture scene = opened(LeaderFixture.fencingWithEvents("1/1"), LATER, LATER, EARLIER);
-        scene.acknowledged(R1, 4).acknowledged(R2, 4);
-        DecidingState.Decider<String> namesFormat =
-                (state, command, version, format) ->
-                        EncodedDecision.refused("format " + format, state);
-        scene.on(
-                new MachineMessage.StateTaken(
-                        id("5/4"),
-                        new DecidingState<>(
-                                namesFormat, "", Sessions.NONE, 0, PendingEffects.NONE, 0)));
-        scene.on(new Local.Propose(1, Payload.utf8("x")));
-        assertThat(last(scene)).isEqualTo(Content.Decided.refused("format 0", Optional.empty()));
-        restart(scene, R3, LATER);
-        scene.on(new Local.Propose(2, Payload.utf8("y")));
-        assertThat(last(scene)).isEqualTo(Content.Decided.refused("format 1", Optional.empty()));
+                .contains("r1 supports data formats up to 5", "uses data format 6");
     }
 }

@@ -110,7 +110,7 @@ class LeaderDisasterRecoveryTest {
 
         leader.fetched(R1, "0/0", "1/1 3/2");
 
-        assertThat(leader.replication().log().version()).isZero();
+        assertThat(leader.replication().log().shape().isEmpty()).isTrue();
     }
 
     @Test

@@ -27,6 +27,8 @@ import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.HeapLevel;
@@ -92,13 +94,7 @@ public final class LeaderFixture {
     }
 
     static LeaderFixture fencing(String log, SnapshotSettings snapshots) {
-        LeaderFixture scene = campaigning(snapshots);
-        EntryId last = Replicas.log(log).lastId();
-        scene.on(scene.granted(asVoter(R1), last.toString()));
-        scene.on(scene.granted(asVoter(R2), last.toString()));
-        if (!last.equals(EntryId.ZERO)) scene.fetched(R1, "0/0", log);
-        assertThat(scene.phase()).isEqualTo(LeaderPhase.FENCING);
-        return scene;
+        return campaigning(snapshots).adopting(Replicas.entries(log));
     }
 
     /** Sets the maximum number of appends in flight. */
@@ -123,16 +119,28 @@ public final class LeaderFixture {
 
     /** A fencing leader with an event-sourced state machine. */
     static LeaderFixture fencingWithEvents(String log) {
-        LeaderFixture scene = campaigning();
-        scene.rules =
+        return campaigning().withEvents().adopting(Replicas.entries(log));
+    }
+
+    LeaderFixture withEvents() {
+        rules =
                 LeaderRules.of(
                         SnapshotSettings.OFF,
                         SnapshotSkipping.NONE,
                         new Follower.Times(1_000, 0),
                         Optional.empty());
-        String last = Replicas.log(log).lastId().toString();
-        scene.on(scene.granted(asVoter(R1), last)).on(scene.granted(asVoter(R2), last));
-        return scene.fetched(R1, "0/0", log);
+        return this;
+    }
+
+    /** r1 and r2 elect this candidate, and have that log. */
+    LeaderFixture adopting(List<Entry> log) {
+        String last = Log.EMPTY.append(log).lastId().toString();
+        on(granted(asVoter(R1), last)).on(granted(asVoter(R2), last));
+        if (!log.isEmpty()) {
+            on(new Response.LogFetched(asVoter(R1), state.term(), state.id(), EntryId.ZERO, log));
+        }
+        assertThat(phase()).isEqualTo(LeaderPhase.FENCING);
+        return this;
     }
 
     /** A fencing leader after that many failed attempts. */
@@ -283,7 +291,7 @@ public final class LeaderFixture {
     }
 
     public LeaderFixture opened(Standing from, String last) {
-        return opened(from, last, Program.VOTER);
+        return opened(from, last, Program.OLDEST);
     }
 
     LeaderFixture opened(Standing from, String last, Program program) {

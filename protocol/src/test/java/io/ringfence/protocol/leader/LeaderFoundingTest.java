@@ -21,6 +21,7 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
 import io.ringfence.protocol.message.Message;
@@ -53,7 +54,7 @@ class LeaderFoundingTest {
     }
 
     private LeaderFixture accepted(ReplicaId from) {
-        return accepted(from, 0, 0);
+        return accepted(from, 1, Feature.OLDEST_FORMAT);
     }
 
     private LeaderFixture accepted(ReplicaId from, int version, int format) {
@@ -143,20 +144,20 @@ class LeaderFoundingTest {
     @Test
     void aNewGroupGetsItsVersionAndItsDataFormatInOneEntry() {
         founding3();
-        for (ReplicaId each : ROSTER.voters()) accepted(each, 2, 1);
+        for (ReplicaId each : ROSTER.voters()) accepted(each, 2, Feature.HIGHEST_FORMAT);
         assertThat(leader.lastIndex()).isEqualTo(2);
         assertThat(leader.replication().log().entry(Index.of(2)).content())
-                .isEqualTo(new Content.VersionRaised(2, 1));
+                .isEqualTo(new Content.VersionRaised(2, Feature.HIGHEST_FORMAT));
     }
 
     @Test
-    void anInitialVoterOnAnEarlierBuildKeepsTheGroupInDataFormatZero() {
+    void anInitialVoterOnAnEarlierBuildKeepsTheGroupInItsDataFormat() {
         founding3();
-        accepted(R1, 1, 1);
-        accepted(R2, 1, 0);
-        accepted(R3, 1, 1);
+        accepted(R1, 1, Feature.HIGHEST_FORMAT);
+        accepted(R2, 1, Feature.OLDEST_FORMAT);
+        accepted(R3, 1, Feature.HIGHEST_FORMAT);
         assertThat(leader.replication().log().version()).isEqualTo(1);
-        assertThat(leader.replication().log().format()).isZero();
+        assertThat(leader.replication().log().format()).isEqualTo(Feature.OLDEST_FORMAT);
     }
 
     @Test

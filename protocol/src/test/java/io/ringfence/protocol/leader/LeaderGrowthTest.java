@@ -133,12 +133,12 @@ class LeaderGrowthTest {
     /** A state machine whose replicas decide. The local replica has answered command 1. */
     private record Plain(Index applied) implements SpeculativeState {
         @Override
-        public Prepared decide(Entry command, int version, int format) {
+        public Prepared decide(Entry command, int version) {
             return new Prepared(command, this);
         }
 
         @Override
-        public Growth growth(Payload command, Prepared prepared, int format) {
+        public Growth growth(Payload command, Prepared prepared) {
             return Growth.GROWS;
         }
 

@@ -10,28 +10,33 @@ import static io.ringfence.protocol.effects.Envelope.PARKED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages that a leader holds while r3 cannot read new events, and their retries. */
 class LeaderHeldMessagesTest {
-    private static final int FORMAT = Feature.HELD_MESSAGES.format();
+    private static final int FORMAT = Feature.OLDEST_FORMAT;
     private static final Metadata USER = Metadata.of(Map.of("user", "ann"));
 
     private EffectsFixture group = rollingOut(FORMAT, Long.MAX_VALUE);
@@ -119,10 +124,8 @@ class LeaderHeldMessagesTest {
     }
 
     @Test
-    void withoutAKeyOrInAnEarlierDataFormatNothingIsHeld() {
+    void withoutAKeyNothingIsHeld() {
         assertThat(offer("new")).singleElement().matches(Rejection::awaitsUpgrade);
-        group = rollingOut(FORMAT - 1, 4_000);
-        assertThat(offer("@a new")).singleElement().matches(Rejection::awaitsUpgrade);
     }
 
     @Test
@@ -229,8 +232,15 @@ class LeaderHeldMessagesTest {
 
     @Test
     void aParkedMessageThatAwaitsAnUpgradeHoldsUpNoOtherParkedMessage() {
-        group = rollingOut(FORMAT - 1, 4_000);
-        receive("unknown @a", "fail");
+        List<Sent> letters =
+                Stream.of("unknown @a", "fail")
+                        .map(each -> Sent.parked(Payload.utf8(each), "it fails"))
+                        .toList();
+        EntryEffects parking = EntryEffects.NONE.sending(letters);
+        group =
+                EffectsFixture.resuming(
+                        in(FORMAT, A),
+                        PendingEffects.NONE.after(EntryId.of(1, 2), 0, List.of(), parking));
         group.leader.restarted(in(FORMAT, B), R1, R2, R3);
         EventId all = EventId.endOf(group.commit().last().id());
         group.send(Acknowledgement.of(Acknowledgement.Kind.RETRY_ALL, PARKED, all));

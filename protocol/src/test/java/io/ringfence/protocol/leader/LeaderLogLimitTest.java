@@ -13,6 +13,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogLimit;
@@ -117,6 +118,20 @@ class LeaderLogLimitTest {
         assertThat(log().sizeBytes()).isBetween(LIMIT * 15 / 16, LIMIT);
         takeSnapshot();
         assertThat(write(LARGE)).isEmpty();
+    }
+
+    @Test
+    void aReplicaWithAFullLogIsSentOldEntriesUpToTheConversion() {
+        leader =
+                LeaderFixture.campaigning()
+                        .adopting(Replicas.entriesIn(4, "1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8"));
+        leader.opened(asVoter(R2), "1/1");
+
+        report(R2, Optional.empty(), new LogRoom(0, new LogLimit(100, false)));
+        respond();
+        respond();
+
+        assertThat(leader.progress(R2).match().value()).isGreaterThanOrEqualTo(9);
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LeaderMessagesTest {
     /** One message of 1,000 bytes fills the room of its receiver, and four fill an outbox. */
     private final EffectsFixture group =
-            EffectsFixture.ofPartition(new EffectsLimits(4_000, 5_000, 10_000));
+            new EffectsFixture(new EffectsLimits(4_000, 5_000, 10_000));
 
     private List<Rejection> receive(String command) {
         EventId last = group.pending().written(Envelope.inboxFrom(7));

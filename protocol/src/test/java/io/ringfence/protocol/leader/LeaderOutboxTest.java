@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
-import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EventId;
-import io.ringfence.protocol.effects.Metadata;
-import java.util.Map;
+import io.ringfence.protocol.message.MachineMessage;
+import io.ringfence.protocol.message.Message;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -82,7 +82,10 @@ class LeaderOutboxTest {
     void anAcknowledgementOfTheFutureOrWithoutOutboxesIsRejected() {
         EventId future = EventId.endOf(EntryId.of(9, 1));
 
-        assertThat(group.acknowledge("out", future, "").rejections())
+        Message plain =
+                new MachineMessage.Acknowledge(
+                        1, new Acknowledgement("out", future), Optional.empty());
+        assertThat(LeaderFixture.serving("1/1").on(plain).actions(LeaderAction.Reject.class))
                 .singleElement()
                 .asString()
                 .contains("no outboxes");
@@ -90,20 +93,5 @@ class LeaderOutboxTest {
                 .singleElement()
                 .asString()
                 .contains("9/1 does not exist");
-    }
-
-    @Test
-    void beforeDataFormat3NoEntryHasMetadataOrADeadLetter() {
-        EffectsFixture group =
-                new EffectsFixture()
-                        .submit("publish out", Metadata.of(Map.of("user", "ann")))
-                        .commit();
-        assertThat(group.last().metadata()).isEqualTo(Metadata.NONE);
-
-        group.send(Acknowledgement.dead("out", group.oldest("out"), DeadLetter.Cause.NONE));
-
-        assertThat(group.rejections())
-                .containsExactly(new Rejection.BadRequest("dead letters need data format 3"));
-        assertThat(group.pending().outbox("out").size()).isEqualTo(1);
     }
 }

@@ -243,18 +243,6 @@ class LeaderParkedMessagesTest {
     }
 
     @Test
-    void beforeMessagesCanBeHeldALaterOneWaitsAtItsSender() {
-        group = running(Feature.HELD_MESSAGES.format() - 1, Long.MAX_VALUE);
-        park(ANN_TO_A, "@a 1");
-
-        assertThat(offer(ANN_TO_A, "@a 2"))
-                .singleElement()
-                .asString()
-                .contains("data format 5", "the parked message " + parked().get(0));
-        receive(ANN_TO_B, "@b 1");
-    }
-
-    @Test
     void theLettersThatAnEarlierBuildHasLeftAreDecidedInOrder() {
         List<Sent> letters =
                 Stream.of("@a 1", "@a 2", "@b 1")

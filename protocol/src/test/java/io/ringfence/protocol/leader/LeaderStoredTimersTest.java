@@ -11,7 +11,6 @@ import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.TimerWindow;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.DecidingState;
@@ -26,7 +25,7 @@ import org.pcollections.TreePSet;
 class LeaderStoredTimersTest {
     private static final int WINDOW_MAX = 2;
 
-    private final Decider<String> plain = EffectsFixture.state(true).machine();
+    private final Decider<String> plain = EffectsFixture.state().machine();
     private EffectsFixture group = leading(new Stored(TreePSet.empty(), TimerWindow.NONE));
 
     /** The horizon at which the last read started, and the position at which it ended. */
@@ -47,10 +46,9 @@ class LeaderStoredTimersTest {
     /** Adds the command {@code store a 500}. A stored timer "repeat" stores itself again. */
     private final class Machine implements Decider<Stored> {
         @Override
-        public EncodedDecision<Stored> decide(
-                Stored state, Entry command, int version, int format) {
+        public EncodedDecision<Stored> decide(Stored state, Entry command, int version) {
             String[] words = ((Content.Command) command.content()).payload().utf8().split(" ", -1);
-            EncodedDecision<String> made = plain.decide("", command, version, format);
+            EncodedDecision<String> made = plain.decide("", command, version);
             if (!words[0].equals("store")) return with(made, state);
             long atMillis = command.stampMillis() + Long.parseLong(words[2]);
             return with(made, state.plus(new ScheduledTimer(words[1], atMillis)));
@@ -58,12 +56,12 @@ class LeaderStoredTimersTest {
 
         @Override
         public EncodedDecision<Stored> onTimer(
-                Stored state, String key, EntryId id, long stampMillis, int version, int format) {
+                Stored state, String key, EntryId id, long stampMillis, int version) {
             Stored after = state.window().next().key().equals(key) ? state.withoutFirst() : state;
             if (key.startsWith("repeat")) {
                 after = after.plus(new ScheduledTimer(key, stampMillis + 1));
             }
-            return with(plain.onTimer("", key, id, stampMillis, version, format), after);
+            return with(plain.onTimer("", key, id, stampMillis, version), after);
         }
 
         private EncodedDecision<Stored> with(EncodedDecision<String> made, Stored after) {
@@ -85,7 +83,7 @@ class LeaderStoredTimersTest {
         }
 
         @Override
-        public EncodedDecision<Stored> postponed(Stored state, ScheduledTimer later, int format) {
+        public EncodedDecision<Stored> postponed(Stored state, ScheduledTimer later) {
             return new EncodedDecision<>(
                     List.of(Payload.utf8("postponed " + later.key())),
                     Payload.EMPTY,
@@ -94,17 +92,11 @@ class LeaderStoredTimersTest {
                     List.of(),
                     EntryEffects.NONE);
         }
-
-        @Override
-        public boolean usesEffects() {
-            return true;
-        }
     }
 
     private EffectsFixture leading(Stored state) {
-        Program all = new Program(false, 1, Feature.TRACKING.format());
+        Program all = Program.OLDEST;
         return new EffectsFixture(
-                all,
                 all,
                 new DecidingState<>(
                         new Machine(), state, Sessions.NONE, all.format(), PendingEffects.NONE, 0));

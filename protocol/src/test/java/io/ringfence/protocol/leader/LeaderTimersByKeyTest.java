@@ -30,26 +30,25 @@ import org.junit.jupiter.api.Test;
 
 /** A leader with a backlog of timers. The timer {@code a.1} belongs to the key {@code @a}. */
 class LeaderTimersByKeyTest {
-    private final Decider<String> plain = EffectsFixture.state(true).machine();
+    private final Decider<String> plain = EffectsFixture.state().machine();
     private final Set<String> onDisk = new TreeSet<>();
     private PendingEffects found = PendingEffects.NONE;
     private EffectsFixture group;
 
     private final class Machine implements Decider<String> {
         @Override
-        public EncodedDecision<String> decide(
-                String state, Entry command, int version, int format) {
-            return plain.decide(state, command, version, format);
+        public EncodedDecision<String> decide(String state, Entry command, int version) {
+            return plain.decide(state, command, version);
         }
 
         @Override
         public EncodedDecision<String> onTimer(
-                String state, String key, EntryId id, long stampMillis, int version, int format) {
-            return plain.onTimer(state, key, id, stampMillis, version, format);
+                String state, String key, EntryId id, long stampMillis, int version) {
+            return plain.onTimer(state, key, id, stampMillis, version);
         }
 
         @Override
-        public boolean isLoaded(String state, Payload command, int format) {
+        public boolean isLoaded(String state, Payload command) {
             return !onDisk.contains(command.utf8());
         }
 
@@ -59,25 +58,19 @@ class LeaderTimersByKeyTest {
         }
 
         @Override
-        public Optional<String> keyOf(Payload command, int format) {
-            return plain.keyOf(command, format);
+        public Optional<String> keyOf(Payload command) {
+            return plain.keyOf(command);
         }
 
         @Override
-        public boolean hasTimersByKey(int format) {
+        public boolean hasTimersByKey() {
             return true;
         }
 
         @Override
-        public List<ScheduledTimer> timersOf(
-                String state, Payload command, int format, PendingEffects heap) {
-            String prefix = keyOf(command, format).orElseThrow() + ".";
+        public List<ScheduledTimer> timersOf(String state, Payload command, PendingEffects heap) {
+            String prefix = keyOf(command).orElseThrow() + ".";
             return heap.timers().stream().filter(timer -> timer.key().startsWith(prefix)).toList();
-        }
-
-        @Override
-        public boolean usesEffects() {
-            return true;
         }
     }
 
@@ -91,7 +84,7 @@ class LeaderTimersByKeyTest {
     private void lead() {
         Program all = new Program(false, 1, Feature.TIMERS_BY_KEY.format());
         var state = new DecidingState<>(new Machine(), "", Sessions.NONE, all.format(), found, 0);
-        group = new EffectsFixture(all, all, state);
+        group = new EffectsFixture(all, state);
     }
 
     /** The first timer waits for the disk, and with it all that no request needs. */

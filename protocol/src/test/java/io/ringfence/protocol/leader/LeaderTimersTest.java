@@ -3,12 +3,10 @@ package io.ringfence.protocol.leader;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
-import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.message.Local;
@@ -156,31 +154,5 @@ class LeaderTimersTest {
         group.after(1);
 
         assertThat(group.fired()).containsExactly("a");
-    }
-
-    @Test
-    void theDataFormatIsActivatedByTheFirstEffectOrByADeclaration() {
-        assertThat(group.submit("plain", "cancel unknown").after(1_000).log().format())
-                .isEqualTo(1);
-        assertThat(group.submit("schedule a 100").log().format()).isEqualTo(2);
-        assertThat(group.events()).containsOnlyOnce("schedule a 100");
-
-        assertThat(new EffectsFixture(EffectsFixture.KNOWS, true).log().format()).isEqualTo(2);
-    }
-
-    @Test
-    void anEffectIsRejectedUntilEveryMemberSupportsIt() {
-        EffectsFixture mixed = new EffectsFixture(new Program(false, 1, 1), true);
-
-        assertThat(mixed.submit("schedule a 100").rejections())
-                .singleElement()
-                .matches(Rejection::awaitsUpgrade)
-                .asString()
-                .contains("data format 2", "waiting for r3");
-        assertThat(mixed.submit("plain").rejections()).isEmpty();
-        assertThat(mixed.pending().isEmpty()).isTrue();
-
-        mixed.leader.streamUnknown(R3).opened(asVoter(R3), "5/4", EffectsFixture.KNOWS);
-        assertThat(mixed.submit("schedule a 100").rejections()).isEmpty();
     }
 }

@@ -14,10 +14,10 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
-import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.Local;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +88,7 @@ class LeaderTypesTest {
     @Test
     void aPartitionNamesTheNodesOfItsWholeGroup() {
         group.leader.on(
-                new Local.GroupRelease(1, TypeShape.FORMAT, A.shape(), List.of("r3", "r4")));
+                new Local.GroupRelease(1, Feature.OLDEST_FORMAT, A.shape(), List.of("r3", "r4")));
 
         assertThat(group.submit("new").rejections())
                 .containsExactly(

@@ -7,13 +7,10 @@ import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.log.Content;
-import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.MachineMessage;
@@ -27,7 +24,7 @@ class LeaderVersionsTest {
     private static final String HALTED = "it needs a later release";
 
     private static LeaderFixture opened(LeaderFixture scene, ReplicaId by, int version) {
-        return scene.opened(asVoter(by), "1/1", new Program(false, version));
+        return scene.opened(asVoter(by), "1/1", new Program(false, version, Feature.OLDEST_FORMAT));
     }
 
     private static LeaderFixture fencing(int... versions) {
@@ -52,24 +49,17 @@ class LeaderVersionsTest {
     @Test
     void aVersionIsActivatedOnceEveryMemberSupportsIt() {
         LeaderFixture scene = fencing(2, 3);
-        assertThat(scene.replication().log().version()).isZero();
+        assertThat(scene.replication().log().version()).isEqualTo(1);
+
         opened(scene, R3, 2);
         assertThat(scene.replication().log().version()).isEqualTo(2);
-        assertThat(lastTwo(scene))
-                .as("no replica begins before the first version again")
-                .containsExactly(new Content.VersionRaised(2), new Content.SnapshotMarker());
-    }
-
-    private static List<Content> lastTwo(LeaderFixture scene) {
-        Log log = scene.replication().log();
-        Index last = log.lastId().index();
-        return log.range(Index.of(last.value() - 1), last).stream().map(Entry::content).toList();
     }
 
     @Test
     void aMemberWithoutAVersionBlocksTheActivation() {
-        LeaderFixture scene = fencing(1, 1, 0);
-        assertThat(scene.after(5).replication().log().version()).isZero();
+        LeaderFixture scene = fencing(2, 2, 0);
+
+        assertThat(scene.after(5).replication().log().version()).isEqualTo(1);
     }
 
     @Test
@@ -81,7 +71,7 @@ class LeaderVersionsTest {
 
     @Test
     void aHaltedLocalReplicaTransfersLeadershipToARunningOne() {
-        LeaderFixture scene = fencing(1, 1, 1);
+        LeaderFixture scene = fencing(2, 2, 2);
         scene.acknowledged(R2, 3);
         halted(scene, R1);
         assertThat(scene.actions(LeaderAction.HandOver.class))
@@ -91,20 +81,21 @@ class LeaderVersionsTest {
 
     @Test
     void theLeaderStaysIfAllReplicasAreHalted() {
-        LeaderFixture scene = fencing(1, 1, 1);
+        LeaderFixture scene = fencing(2, 2, 2);
         halted(scene, R2);
         halted(scene, R3);
         halted(scene, R1);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.FENCING);
         assertThat(scene.reason()).isEqualTo(HALTED);
-        scene.streamUnknown(R2).opened(asVoter(R2), "5/4", new Program(false, 1));
-        scene.acknowledged(R2, 4);
+        scene.streamUnknown(R2)
+                .opened(asVoter(R2), "5/3", new Program(false, 2, Feature.OLDEST_FORMAT));
+        scene.acknowledged(R2, 3);
         assertThat(scene.actions(LeaderAction.HandOver.class)).hasSize(1);
     }
 
     @Test
     void aServingLeaderStepsDownWhenItsReplicaHalts() {
-        LeaderFixture scene = fencing(1, 1, 1);
+        LeaderFixture scene = fencing(2, 2, 2);
         scene.acknowledged(R1, 3).acknowledged(R2, 3);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
         halted(scene, R1);
@@ -124,19 +115,39 @@ class LeaderVersionsTest {
     }
 
     @Test
-    void aLeaderThatDecidesWaitsForTheStateAndForAVersion() {
+    void aLeaderThatDecidesWaitsForTheState() {
         LeaderFixture scene = LeaderFixture.fencingWithEvents("1/1");
         assertThat(scene.actions(LeaderAction.TakeState.class))
                 .containsExactly(new LeaderAction.TakeState(id("5/2")));
         opened(scene, R1, 1).acknowledged(R1, 2);
         opened(scene, R2, 1).acknowledged(R2, 2);
-        assertThat(scene.reason()).contains("all members").endsWith("missing: r3");
-        opened(scene, R3, 1);
         assertThat(scene.phase()).isEqualTo(LeaderPhase.FENCING);
+
         scene.on(new MachineMessage.StateTaken(id("4/2"), SpeculativeState.COMMANDS));
         assertThat(scene.actions(LeaderAction.TakeState.class)).as("of another log").hasSize(1);
         scene.on(new MachineMessage.StateTaken(id("1/1"), SpeculativeState.COMMANDS));
         assertThat(scene.phase()).as("from before its epoch").isEqualTo(LeaderPhase.FENCING);
+
+        scene.on(new MachineMessage.StateTaken(id("5/2"), SpeculativeState.COMMANDS));
+        assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
+    }
+
+    @Test
+    void aNewGroupThatDecidesWaitsForItsMembersVersion() {
+        Program second = new Program(false, 2, Feature.OLDEST_FORMAT);
+        LeaderFixture scene = LeaderFixture.fencingWithEvents("");
+        scene.opened(asVoter(R1), "0/0", second).acknowledged(R1, 1);
+        scene.opened(asVoter(R2), "0/0", second).acknowledged(R2, 1);
+        assertThat(scene.reason()).contains("all members").endsWith("missing: r3");
+
+        scene.opened(asVoter(R3), "0/0", second);
+        assertThat(scene.replication().log().version()).isEqualTo(2);
+        assertThat(scene.actions(LeaderAction.TakeState.class))
+                .containsExactly(new LeaderAction.TakeState(id("5/2")));
+
+        scene.acknowledged(R1, 2).acknowledged(R2, 2);
+        scene.on(new MachineMessage.StateTaken(id("5/1"), SpeculativeState.COMMANDS));
+        assertThat(scene.phase()).as("from before the version").isEqualTo(LeaderPhase.FENCING);
         scene.on(new MachineMessage.StateTaken(id("5/2"), SpeculativeState.COMMANDS));
         assertThat(scene.phase()).isEqualTo(LeaderPhase.SERVING);
     }

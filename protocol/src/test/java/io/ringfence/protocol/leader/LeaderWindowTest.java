@@ -13,7 +13,6 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -321,16 +320,6 @@ class LeaderWindowTest {
         assertThat(appends(R2).get(0).entries())
                 .extracting(Entry::content)
                 .isEqualTo(List.of(new Content.SnapshotMarker()));
-    }
-
-    @Test
-    void aPurgeIsRejectedInAnEarlierDataFormat() {
-        leader.on(new Local.MarkSnapshot(1, Index.of(1)));
-
-        assertThat(leader.actions(LeaderAction.Reject.class))
-                .containsExactly(
-                        new LeaderAction.Reject(
-                                1, new Rejection.Failed("a purge needs data format 5")));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ringfence.protocol.log;
 import static io.ringfence.protocol.Replicas.FOUNDING;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
+import static io.ringfence.protocol.Replicas.commands;
 import static io.ringfence.protocol.Replicas.entries;
 import static io.ringfence.protocol.Replicas.entry;
 import static io.ringfence.protocol.Replicas.id;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compacted logs. */
 class LogCutTest {
-    private static final Log WHOLE = log("1/1 1/2 3/3 3/4 3/5 6/6");
+    private static final Log WHOLE = commands("1/1 1/2 3/3 3/4 3/5 6/6");
     private static final Log CUT = WHOLE.compactUpTo(Index.of(3));
 
     @Test
@@ -107,7 +108,7 @@ class LogCutTest {
 
     @Test
     void sizesCountOnlyTheRemainingEntries() {
-        int one = entry("1/1").sizeBytes();
+        int one = entry("1/2").sizeBytes();
         assertThat(WHOLE.sizeBytes()).isEqualTo(6L * one);
         assertThat(CUT.sizeBytes()).isEqualTo(3L * one);
         assertThat(CUT.truncateAfter(Index.of(4)).sizeBytes()).isEqualTo(one);
@@ -117,7 +118,7 @@ class LogCutTest {
     @Test
     void theStateMachineVersionSurvivesCompaction() {
         Log raised =
-                log("1/1")
+                commands("1/1")
                         .append(List.of(Entry.of(id("1/2"), 2, new Content.VersionRaised(1))))
                         .append(entries("1/3"))
                         .append(List.of(Entry.of(id("1/4"), 4, new Content.VersionRaised(3))));
@@ -143,7 +144,7 @@ class LogCutTest {
 
     /** r2 was readmitted twice, and then r3 once. */
     private static Log readmitted() {
-        return log("1/1")
+        return commands("1/1")
                 .append(
                         List.of(
                                 readmission("2/2", R2, incarnation(R2)),

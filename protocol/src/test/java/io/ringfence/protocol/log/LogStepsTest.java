@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.replica.GroupRecovery;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -18,7 +18,7 @@ class LogStepsTest {
     private static final Log LOG =
             Log.EMPTY.append(
                     List.of(
-                            entry(1, 100, new Content.VersionRaised(1, SteadyTime.FORMAT)),
+                            entry(1, 100, new Content.VersionRaised(1, Feature.OLDEST_FORMAT)),
                             entry(2, 1_110, new Content.ClockStep(1_000)),
                             entry(3, 1_120, new Content.NoOp()),
                             entry(4, 1_620, new Content.ClockStep(500))));
@@ -68,14 +68,5 @@ class LogStepsTest {
     void steadyTimeNeverFalls() {
         List<Entry> tooLong = List.of(entry(5, 1_630, new Content.ClockStep(11)));
         assertThatThrownBy(() -> LOG.append(tooLong)).hasMessageContaining("steady time never");
-    }
-
-    @Test
-    void aStepNeedsItsDataFormat() {
-        List<Entry> early =
-                List.of(
-                        entry(1, 100, new Content.VersionRaised(1, SteadyTime.FORMAT - 1)),
-                        entry(2, 200, new Content.ClockStep(100)));
-        assertThatThrownBy(() -> Log.EMPTY.append(early)).hasMessageContaining("its data format");
     }
 }

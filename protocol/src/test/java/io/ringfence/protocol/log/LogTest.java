@@ -136,9 +136,9 @@ class LogTest {
 
     @Test
     void aSliceRespectsTheByteLimitExceptForItsFirstEntry() {
-        int one = entry("1/1").sizeBytes();
-        assertThat(LOG.slice(Index.of(1), 9, 2 * one)).isEqualTo(entries("1/1 1/2"));
-        assertThat(LOG.slice(Index.of(1), 9, 2 * one - 1)).isEqualTo(entries("1/1"));
+        int two = entry("1/1").sizeBytes() + entry("1/2").sizeBytes();
+        assertThat(LOG.slice(Index.of(1), 9, two)).isEqualTo(entries("1/1 1/2"));
+        assertThat(LOG.slice(Index.of(1), 9, two - 1)).isEqualTo(entries("1/1"));
         assertThat(LOG.slice(Index.of(3), 9, 1)).isEqualTo(entries("3/3"));
     }
 

@@ -2,6 +2,7 @@ package io.ringfence.protocol.log;
 
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
+import static io.ringfence.protocol.Replicas.commands;
 import static io.ringfence.protocol.Replicas.id;
 import static io.ringfence.protocol.Replicas.incarnation;
 import static io.ringfence.protocol.Replicas.log;
@@ -120,7 +121,7 @@ class SnapshotTest {
     @CsvSource({"0, 9999, 6", "2, 9999, 4", "6, 9999, 0", "9, 9999, 0", "9, 140, 4", "9, 0, 6"})
     void theTailIsBoundedByEntriesAndBytes(int entries, int bytes, long cut) {
         SnapshotSettings settings = new SnapshotSettings(4, 0, 0, entries, bytes, 0, 1, 1);
-        Log log = log("1/1 1/2 1/3 1/4 1/5 1/6 1/7");
+        Log log = commands("1/1 1/2 1/3 1/4 1/5 1/6 1/7");
         assertThat(log.entry(Index.of(1)).sizeBytes()).isEqualTo(67);
         assertThat(SnapshotPositions.compactionIndex(settings, LogLimit.NONE, log, Index.of(6)))
                 .isEqualTo(Index.of(cut));
@@ -146,7 +147,7 @@ class SnapshotTest {
     })
     void aPositionIsPassedByEntriesOrBytes(int every, int bytes, long from, long to, long newest) {
         SnapshotSettings settings = new SnapshotSettings(every, bytes, 0, 2, 999, 0, 1, 1);
-        Log whole = log("1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8 1/9");
+        Log whole = commands("1/1 1/2 1/3 1/4 1/5 1/6 1/7 1/8 1/9");
         for (long base = 0; base <= from; base++) {
             Log cut = whole.compactUpTo(Index.of(base));
             assertThat(SnapshotPositions.newest(settings, cut, Index.of(from), Index.of(to)))
@@ -159,7 +160,7 @@ class SnapshotTest {
     void aLargeEntryPassesSeveralMultiplesAtOnce() {
         SnapshotSettings settings = new SnapshotSettings(100, 150, 0, 2, 999, 0, 1, 1);
         Content large = new Content.Command(Payload.wrap(new byte[1_000]));
-        Log log = log("1/1").append(List.of(Entry.of(id("1/2"), 2, large)));
+        Log log = commands("1/1").append(List.of(Entry.of(id("1/2"), 2, large)));
         assertThat(SnapshotPositions.newest(settings, log, Index.ZERO, Index.of(2)))
                 .isEqualTo(Index.of(2));
         Log after = log.append(List.of(Replicas.entry("1/3")));
@@ -172,7 +173,7 @@ class SnapshotTest {
     void aMarkerIsAPositionToo(int every, long from, long to, long newest) {
         SnapshotSettings settings = new SnapshotSettings(every, 0, 0, 2, 999, 0, 1, 1);
         Log whole =
-                log("1/1 1/2")
+                commands("1/1 1/2")
                         .append(List.of(Entry.of(id("1/3"), 3, new Content.SnapshotMarker())))
                         .append(Replicas.entries("1/4 1/5"))
                         .append(List.of(Entry.of(id("1/6"), 6, new Content.SnapshotMarker())))
@@ -188,7 +189,8 @@ class SnapshotTest {
     @Test
     void aReplacedMarkerIsNotAPosition() {
         Log marked =
-                log("1/1").append(List.of(Entry.of(id("1/2"), 2, new Content.SnapshotMarker())));
+                commands("1/1")
+                        .append(List.of(Entry.of(id("1/2"), 2, new Content.SnapshotMarker())));
         Log replaced = marked.truncateAfter(Index.of(1)).append(Replicas.entries("2/2"));
         SnapshotSettings off = SnapshotSettings.OFF;
         assertThat(SnapshotPositions.newest(off, marked, Index.ZERO, Index.of(2)))
@@ -199,7 +201,7 @@ class SnapshotTest {
 
     @Test
     void theTailNeverReachesBelowTheBase() {
-        Log cut = log("1/1 1/2 1/3 1/4 1/5 1/6").compactUpTo(Index.of(4));
+        Log cut = commands("1/1 1/2 1/3 1/4 1/5 1/6").compactUpTo(Index.of(4));
         assertThat(
                         SnapshotPositions.compactionIndex(
                                 ReplicaScene.SNAPSHOTS, LogLimit.NONE, cut, Index.of(5)))

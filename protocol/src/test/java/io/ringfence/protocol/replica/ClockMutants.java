@@ -2,7 +2,6 @@ package io.ringfence.protocol.replica;
 
 import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.log.Log;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -43,7 +42,7 @@ final class ClockMutants {
     static final SafetyRules STEP_ELAPSES =
             new SafetyRules() {
                 @Override
-                public boolean recordsSteps(Log log) {
+                public boolean recordsSteps() {
                     return false;
                 }
             };

@@ -472,6 +472,8 @@ public enum Mutant {
     ROLLBACK_ACTIVATED(ReleaseMutants.ROLLBACK_ACTIVATED),
     /** A release is activated although that was left to an operator. */
     OPERATOR_NOT_AWAITED(ReleaseMutants.OPERATOR_NOT_AWAITED),
+    /** A group serves and takes snapshots in an old data format, which is only replayed. */
+    OLD_FORMAT_RUNS(ReleaseMutants.OLD_FORMAT_RUNS),
     /** A dead letter keeps its whole error, whatever the limit of its outbox. */
     ERRORS_UNLIMITED(
             new SafetyRules() {

@@ -31,6 +31,14 @@ final class ReleaseMutants {
                 }
             };
 
+    static final SafetyRules OLD_FORMAT_RUNS =
+            new SafetyRules() {
+                @Override
+                public boolean runsIn(int format) {
+                    return true;
+                }
+            };
+
     static final SafetyRules OPERATOR_NOT_AWAITED =
             new SafetyRules() {
                 @Override

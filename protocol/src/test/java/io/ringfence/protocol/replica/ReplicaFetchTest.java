@@ -76,8 +76,8 @@ class ReplicaFetchTest {
         r2.on(fetch(5, L1, incarnation(R2), "3/4", "0/0", 3, 10_000));
         assertThat(r2.response(Response.LogFetched.class).entries())
                 .isEqualTo(entries("1/1 1/2 3/3"));
-        int one = Replicas.entry("1/1").sizeBytes();
-        r2.on(fetch(5, L1, incarnation(R2), "3/4", "0/0", 10, 2 * one));
+        int two = Replicas.entry("1/1").sizeBytes() + Replicas.entry("1/2").sizeBytes();
+        r2.on(fetch(5, L1, incarnation(R2), "3/4", "0/0", 10, two));
         assertThat(r2.response(Response.LogFetched.class).entries()).isEqualTo(entries("1/1 1/2"));
         r2.on(fetch(5, L1, incarnation(R2), "3/4", "0/0", 10, 1));
         assertThat(r2.response(Response.LogFetched.class).entries()).isEqualTo(entries("1/1"));

@@ -17,6 +17,7 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
@@ -53,8 +54,8 @@ class ReplicaFoundingTest {
                                 Term.of(5),
                                 L1,
                                 OF_5.group(),
-                                0,
-                                0,
+                                1,
+                                Feature.OLDEST_FORMAT,
                                 TypeShape.NONE,
                                 false));
         assertThat(r2.state().standing().isVoter()).isTrue();

@@ -51,7 +51,7 @@ class ReplicaHandshakeTest {
                                 new StreamId(4),
                                 id("3/3"),
                                 Index.of(2),
-                                Program.VOTER));
+                                Program.OLDEST));
         assertThat(r2.volatileState())
                 .isEqualTo(
                         VolatileStateBuilder.builder(VolatileState.NONE)

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A replica keeps its log within its limit, whatever its leader does. */
 class ReplicaLogLimitTest {
+    /** The first entry is an activation, which is nearly as large as five commands. */
     private static ReplicaScene sixEntries(long commit, long limitEntries) {
         return ReplicaScene.takingAndFollowing(1, "1/1 1/2 1/3 1/4 1/5 1/6", commit)
                 .limited(limitEntries * ENTRY_BYTES);
@@ -37,15 +38,15 @@ class ReplicaLogLimitTest {
 
     @Test
     void entriesAreTakenBelowThatSizeAndWhileNoSnapshotCouldMakeRoom() {
-        assertThat(sixEntries(5, 4).on(append(1, L1, "1/6", "1/7", 5)).events()).hasSize(1);
-        assertThat(sixEntries(1, 3).on(append(1, L1, "1/6", "1/7", 1)).events()).hasSize(1);
+        assertThat(sixEntries(5, 5).on(append(1, L1, "1/6", "1/7", 5)).events()).hasSize(1);
+        assertThat(sixEntries(0, 3).on(append(1, L1, "1/6", "1/7", 0)).events()).hasSize(1);
     }
 
     @Test
     void aLogNearItsLimitGetsASnapshotBetweenThePositions() {
-        assertThat(sixEntries(5, 8).relief(5, false)).isEmpty();
-        assertThat(sixEntries(5, 8).relief(5, true)).hasSize(1);
-        ReplicaScene replica = sixEntries(5, 7);
+        assertThat(sixEntries(5, 14).relief(5, false)).isEmpty();
+        assertThat(sixEntries(5, 14).relief(5, true)).hasSize(1);
+        ReplicaScene replica = sixEntries(5, 13);
         assertThat(replica.relief(5, false))
                 .containsExactly(
                         new Action.TakeSnapshot(replica.state().log().position(Index.of(5))));
@@ -60,6 +61,6 @@ class ReplicaLogLimitTest {
     void theTailShrinksWithTheLimit() {
         Local written = new Local.SnapshotWritten(snapshot("1/4"));
         assertThat(sixEntries(5, 16).on(written).state().log().base()).isEqualTo(id("1/2"));
-        assertThat(sixEntries(5, 8).on(written).state().log().base()).isEqualTo(id("1/3"));
+        assertThat(sixEntries(5, 14).on(written).state().log().base()).isEqualTo(id("1/3"));
     }
 }

@@ -9,7 +9,7 @@ import static io.ringfence.protocol.replica.ReplicaScene.takingAndFollowing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Releases;
-import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Message;
@@ -79,7 +79,8 @@ class ReplicaMeanwhileTest {
     @Test
     void nothingIsAppliedBeforeTheReleaseWasCheckedAgainstANewShape() {
         ReplicaScene r2 = following(5, "1/1 5/2", 1);
-        Content shaped = new Content.VersionRaised(1, TypeShape.FORMAT, false, Releases.B.shape());
+        Content shaped =
+                new Content.VersionRaised(1, Feature.OLDEST_FORMAT, false, Releases.B.shape());
         Message.Append usual = append(5, L1, "5/2", "5/3", 1);
         Entry entry =
                 Entry.of(usual.entries().get(0).id(), usual.entries().get(0).stampMillis(), shaped);

@@ -21,7 +21,7 @@ class ChangeBytesTest {
     /** Its state is the size of its changes. */
     private record Growing(int bytes) implements DecidingState.Decider<Integer> {
         @Override
-        public EncodedDecision<Integer> decide(Integer state, Entry c, int version, int format) {
+        public EncodedDecision<Integer> decide(Integer state, Entry c, int version) {
             return new EncodedDecision<>(
                     List.of(Payload.utf8("x")),
                     Payload.EMPTY,
@@ -42,7 +42,7 @@ class ChangeBytesTest {
                 new DecidingState<>(
                         new Growing(changeBytes), 0, Sessions.NONE, format, PendingEffects.NONE, 0);
         Entry command = Entry.of(EntryId.of(1, 1), 1, new Content.Command(Payload.utf8("c")));
-        return state.decide(command, 1, format).entry();
+        return state.decide(command, 1).entry();
     }
 
     @Test

@@ -27,8 +27,7 @@ class DecidingStateTest {
                     DecidingStateTest::append, "", Sessions.NONE, 0, PendingEffects.NONE, 0);
     private long index;
 
-    private static EncodedDecision<String> append(
-            String state, Entry command, int version, int format) {
+    private static EncodedDecision<String> append(String state, Entry command, int version) {
         Payload payload = ((Content.Command) command.content()).payload();
         if (state.contains(payload.utf8())) return EncodedDecision.refused("twice", state);
         String after = state + payload.utf8();
@@ -44,7 +43,7 @@ class DecidingStateTest {
     private Content.Decided decide(String command, Optional<InSession> session) {
         EntryId id = EntryId.of(1, ++index);
         Content content = new Content.Command(Payload.utf8(command), session);
-        SpeculativeState.Prepared decided = state.decide(Entry.of(id, 10, content), 1, 0);
+        SpeculativeState.Prepared decided = state.decide(Entry.of(id, 10, content), 1);
         assertThat(decided.entry().id()).isEqualTo(id);
         assertThat(decided.entry().stampMillis()).isEqualTo(10);
         state = decided.after();

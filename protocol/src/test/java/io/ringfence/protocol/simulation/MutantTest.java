@@ -83,7 +83,7 @@ class MutantTest {
     private static final Set<Mutant> OF_LOGS =
             EnumSet.range(Mutant.LOG_UNLIMITED, Mutant.TRANSFER_NOT_AWAITED);
 
-    /** Only runs with segments can find these. They have the data format of purges. */
+    /** Only runs with segments can find these. They also have purges. */
     private static final Set<Mutant> OF_SEGMENTS =
             EnumSet.range(Mutant.RATIO_FIXED, Mutant.SEGMENTS_IN_TRANSFER_REMOVED);
 
@@ -122,12 +122,13 @@ class MutantTest {
         draws.with(SimLogLimits.HALF_CONNECTED, mutant == Mutant.UNRESPONSIVE_IS_DOWN);
         draws.with(SimPurges.FEATURE, mutant == Mutant.PURGED_ENTRIES_KEPT);
         if (OF_SEGMENTS.contains(mutant)) {
-            draws.with(SimPurges.FEATURE, true).with("data format of steps", true);
+            draws.with(SimPurges.FEATURE, true);
         }
+        draws.with(SimOldLog.FEATURE, mutant == Mutant.OLD_FORMAT_RUNS);
         draws.with("wrong rates", mutant == Mutant.RATE_BY_THE_LEADER);
         if (mutant == Mutant.HELD_AGAIN) draws.with("holds", true);
         if (mutant == Mutant.ERRORS_UNLIMITED) {
-            draws.with("effects", true).with("data format of steps", true);
+            draws.with("effects", true);
         }
         draws.with(SimStoredTimers.FEATURE, OF_TIMERS.contains(mutant));
         draws.with(SimTimerOwners.FEATURE, OF_TIMERS_BY_KEY.contains(mutant));
@@ -140,7 +141,7 @@ class MutantTest {
         draws.with("releases", OF_RELEASES.contains(mutant));
         draws.with("entities", mutant == Mutant.ROLLBACK_ACTIVATED);
         if (OF_RELEASES.contains(mutant)) {
-            draws.with("decisions", true).with("data format of steps", true);
+            draws.with("decisions", true);
         }
         return draws;
     }

@@ -3,7 +3,6 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
-import io.ringfence.protocol.GroupId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderId;
@@ -67,12 +66,7 @@ final class ScriptGiven {
      * The bootstrap record that all given replicas share, except those with {@code group=other}.
      */
     private static Founding founding(SimCluster world, String[] w) {
-        SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
-        for (ReplicaId id : world.rules().roster().voters()) {
-            voters.put(id, Incarnation.first(id + "i1"));
-        }
-        return new Founding(
-                new GroupId("g", value(w, "group").orElse("given")), Term.of(1), voters);
+        return SimOldLog.founding(world, value(w, "group").orElse(SimOldLog.GROUP));
     }
 
     /**
@@ -80,33 +74,31 @@ final class ScriptGiven {
      * an initial voter.
      */
     static void write(SimCluster world, SimNode n, String[] w) {
-        n.journal.clear();
-        n.journal.add(new Event.Started(Incarnation.first(n.id + "i1")));
-        n.journal.add(new Event.GroupFounded(founding(world, w)));
+        List<Event> events = new ArrayList<>();
         Term term = Term.of(number(w, "term", 0));
         Optional<String> vote = value(w, "vote");
         if (vote.isPresent()) {
-            n.journal.add(new Event.VoteGranted(term, leader(n.id, vote.get())));
+            events.add(new Event.VoteGranted(term, leader(n.id, vote.get())));
         } else if (term.value() > 0) {
-            n.journal.add(new Event.TermAdvanced(term));
+            events.add(new Event.TermAdvanced(term));
         }
         List<Entry> entries = entries(w, "log");
         if (!entries.isEmpty()) {
             Index commit = Index.of(number(w, "commit", 0));
-            n.journal.add(new Event.EntriesAppended(EntryId.ZERO, entries, commit));
+            events.add(new Event.EntriesAppended(EntryId.ZERO, entries, commit));
         }
-        if (n.up) world.lifecycle().crash(n);
-        world.lifecycle().start(n);
+        SimOldLog.give(world, n, founding(world, w), events);
     }
 
     /**
-     * {@code log=1/1:x,1/2:-,1/3:r2+r3<r1+r2 stamp=1000}: entries with their commands. {@code -} is
-     * a no-op, and the last one changes the voters r1 and r2 into r2 and r3.
+     * {@code log=1/1:v5,1/2:x,1/3:-,1/4:r2+r3<r1+r2 stamp=1000}: entries with their commands.
+     * {@code v5} activates data format 5, {@code -} is a no-op, and the last one changes the voters
+     * r1 and r2 into r2 and r3.
      */
     private static List<Entry> entries(String[] w, String key) {
         List<Entry> entries = new ArrayList<>();
         String text = value(w, key).orElse("");
-        long stamp = number(w, "stamp", 1_000);
+        long stamp = number(w, "stamp", SimOldLog.STAMP_MILLIS);
         for (String part : text.isEmpty() ? new String[0] : text.split(",")) {
             String[] halves = part.split(":");
             Content content = content(halves[1]);
@@ -117,6 +109,7 @@ final class ScriptGiven {
 
     private static Content content(String word) {
         if (word.equals("-")) return new Content.NoOp();
+        if (word.matches("v\\d")) return new Content.VersionRaised(1, word.charAt(1) - '0');
         if (!word.matches("r\\d[r\\d+<]*")) return new Content.Command(Payload.utf8(word));
         String[] sides = word.split("<");
         SortedMap<ReplicaId, Incarnation> before = new TreeMap<>();
@@ -136,7 +129,7 @@ final class ScriptGiven {
     private static Snapshot snapshot(String[] w) {
         EntryId at = id(value(w, "at").orElse("1/4"));
         LogPosition nowhere = new LogPosition(at, number(w, "stamp", 1_000), 0, List.of());
-        return SimStore.describe(nowhere, 4, 4, SimStore.BYTES);
+        return SimStore.describe(nowhere, false, 4, 4, SimStore.BYTES);
     }
 
     /** {@code change r1 add r4 r5}, {@code change r1 replace r2 with r4}. */

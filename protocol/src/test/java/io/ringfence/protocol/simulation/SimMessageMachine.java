@@ -8,7 +8,6 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
-import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.partition.PartitionMutant;
@@ -85,12 +84,12 @@ final class SimMessageMachine implements SimDecisions.Machine {
     }
 
     @Override
-    public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version, int format) {
+    public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version) {
         Payload payload = ((Content.Command) command.content()).payload();
         SplittableRandom dice = new SplittableRandom(31L * payload.utf8().hashCode() + partition);
         String[] words = payload.utf8().split(" ", -1);
         if (!words[0].equals("m")) {
-            return start(state, command.id(), command.stampMillis(), dice, format);
+            return start(state, command.id(), command.stampMillis(), dice);
         }
         if (dice.nextInt(20) == 0 && !cluster.corrected && cluster.rollout.mayFail()) {
             return EncodedDecision.refused(state.toString(), state);
@@ -110,13 +109,13 @@ final class SimMessageMachine implements SimDecisions.Machine {
     }
 
     @Override
-    public Optional<String> unreadable(EncodedDecision<EntryId> decision, int format) {
+    public Optional<String> unreadable(EncodedDecision<EntryId> decision) {
         boolean waits = !cluster.rollout.isOver() && decision.events().contains(NEW);
         return waits ? Optional.of("its event is new") : Optional.empty();
     }
 
     @Override
-    public Optional<String> keyOf(Payload message, int format) {
+    public Optional<String> keyOf(Payload message) {
         if (!cluster.rollout.isActive()) return Optional.empty();
         return switch (cluster.rules) {
             case NEVER_HELD -> Optional.empty();
@@ -127,14 +126,14 @@ final class SimMessageMachine implements SimDecisions.Machine {
 
     @Override
     public EncodedDecision<EntryId> onTimer(
-            EntryId state, String key, EntryId id, long stampMillis, int version, int format) {
-        return start(state, id, stampMillis, new SplittableRandom(id.index().value()), format);
+            EntryId state, String key, EntryId id, long stampMillis, int version) {
+        return start(state, id, stampMillis, new SplittableRandom(id.index().value()));
     }
 
     private EncodedDecision<EntryId> start(
-            EntryId state, EntryId id, long stampMillis, SplittableRandom dice, int format) {
+            EntryId state, EntryId id, long stampMillis, SplittableRandom dice) {
         EntryEffects effects;
-        if (cluster.traffic == Traffic.NONE || format < Feature.TRACKING.format()) {
+        if (cluster.traffic == Traffic.NONE) {
             effects = EntryEffects.NONE;
         } else if (dice.nextInt(8) == 0) {
             ScheduledTimer timer =
@@ -177,11 +176,6 @@ final class SimMessageMachine implements SimDecisions.Machine {
     @Override
     public EffectsLimits limits() {
         return LIMITS;
-    }
-
-    @Override
-    public boolean usesEffects() {
-        return true;
     }
 
     @Override

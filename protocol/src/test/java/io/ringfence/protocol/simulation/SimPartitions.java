@@ -71,13 +71,17 @@ final class SimPartitions {
         // The placement chooses the members, and an operator recovers all groups at once.
         draws.with("membership changes", false).with("disasters", false);
         draws.with("releases", false);
-        draws.with("effects", true).with("data format of steps", true);
+        draws.with("effects", true).with(SimOldLog.FEATURE, false);
         // A real table is idle between its changes.
         draws.with("clients", draws.has("busy table", 25));
         SimSettings settings = SimSettings.drawn(draws);
         this.rollout = new SimRollout(draws);
-        if (rollout.isActive()) settings = settings.withFormat(Feature.HELD_MESSAGES.format());
-        if (rollout.hasPairs()) settings = settings.withFormat(Feature.MESSAGE_PAIRS.format());
+        if (rollout.isActive() || rollout.hasPairs()) settings = settings.withPurges();
+        settings =
+                settings.withFormat(
+                        rollout.hasPairs()
+                                ? Feature.MESSAGE_PAIRS.format()
+                                : Feature.OLDEST_FORMAT);
         // Without a joiner, SimDisks would take the members to be fixed.
         int all = Math.max(size.nodes(), size.initial() + 1);
         this.table =

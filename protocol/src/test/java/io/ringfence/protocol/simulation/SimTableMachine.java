@@ -32,7 +32,7 @@ final class SimTableMachine implements SimGrowth.Decider {
 
     /** The commands of other clients change nothing. */
     @Override
-    public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version, int format) {
+    public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version) {
         Payload payload = ((Content.Command) command.content()).payload();
         PlacementChange change = changes.getOrDefault(payload, new PlacementChange.Read());
         try {
