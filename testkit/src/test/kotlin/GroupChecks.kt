@@ -3,6 +3,7 @@ package shop
 import com.typesafe.config.ConfigFactory
 import io.ringfence.*
 import io.ringfence.api.*
+import io.ringfence.internal.LocalGroupHandle
 import io.ringfence.internal.inspect.Listing
 import io.ringfence.internal.inspect.Page
 import io.ringfence.protocol.MemberChange
@@ -53,7 +54,7 @@ class GroupChecks {
     ) : AutoCloseable by host
 
     private fun GroupHandle<*, *>.list(kind: Listing.Kind, path: String) =
-        inspector().get().read(Listing(kind, path), Page("", OptionalLong.empty(), 50, 0)).join().toString()
+        LocalGroupHandle.of(this).inspector().get().read(Listing(kind, path), Page("", OptionalLong.empty(), 50, 0)).join().toString()
 
     private fun GroupHandle<*, *>.storeSnapshot() {
         val at = snapshot(timeout).done()

@@ -3,30 +3,31 @@ package io.ringfence;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Facade;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.codec.JacksonVersion;
 import io.ringfence.entity.Entity;
-import io.ringfence.entity.internal.EntityMachine;
-import io.ringfence.protocol.Roster;
+import io.ringfence.entity.internal.Kinds;
+import io.ringfence.internal.definition.GroupLogic;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The description of a group: its name, its state machine, its voters. Immutable; every node must
  * be given an equal one.
- *
- * @param name 1 to 64 of the characters {@code a-z A-Z 0-9 _ -}
- * @param voters the replica ids that vote; an odd number is best. With partitions, the initial
- *     nodes
- * @param partitions 0 for a group without partitions
  */
-public record Group<S, C, R>(
-        String name, StateMachine<S, C, R> machine, List<String> voters, int partitions) {
+public final class Group<S, C, R> extends Facade<GroupLogic<S, C, R>> {
     /** The name of a partition adds a dash and two digits. */
     private static final int PARTITIONED_NAME_MAX = 61;
 
-    public Group {
+    private final String name;
+    private final GroupLogic<S, C, R> logic;
+    private final List<String> voters;
+    private final int partitions;
+
+    private Group(String name, GroupLogic<S, C, R> logic, List<String> voters, int partitions) {
         JacksonVersion.check();
         if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
             throw new IllegalArgumentException(
@@ -34,16 +35,14 @@ public record Group<S, C, R>(
                             + name
                             + "'");
         }
-        voters = List.copyOf(voters);
-        if (partitions != 0) checkPartitions(name, machine, partitions);
+        this.name = name;
+        this.logic = logic;
+        this.voters = List.copyOf(voters);
+        this.partitions = partitions;
+        if (partitions != 0) checkPartitions(partitions);
     }
 
-    /** Creates a group without partitions. */
-    public Group(String name, StateMachine<S, C, R> machine, List<String> voters) {
-        this(name, machine, voters, 0);
-    }
-
-    private static void checkPartitions(String name, StateMachine<?, ?, ?> machine, int count) {
+    private void checkPartitions(int count) {
         if (count < 1 || count > Partition.COUNT_MAX) {
             throw new IllegalArgumentException(
                     "the number of partitions must be from 1 to "
@@ -57,7 +56,8 @@ public record Group<S, C, R>(
                             + PARTITIONED_NAME_MAX
                             + " characters");
         }
-        if (!EventSourcedMachine.isPartitioned(machine)) {
+        if (logic instanceof GroupLogic.OfMachine<S, C, R> own
+                && !EventSourcedMachine.isPartitioned(own.machine())) {
             throw new IllegalArgumentException(
                     "the group "
                             + name
@@ -65,9 +65,13 @@ public record Group<S, C, R>(
         }
     }
 
-    /** Creates a group without voters. Name them with {@link #withVoters}. */
+    /**
+     * Creates a group without voters. Name them with {@link #withVoters}.
+     *
+     * @param name 1 to 64 of the characters {@code a-z A-Z 0-9 _ -}
+     */
     public static <S, C, R> Group<S, C, R> of(String name, StateMachine<S, C, R> machine) {
-        return new Group<>(name, machine, List.of());
+        return new Group<>(name, new GroupLogic.OfMachine<>(machine), List.of(), 0);
     }
 
     /**
@@ -84,16 +88,18 @@ public record Group<S, C, R>(
      * @throws IllegalArgumentException if two kinds have the same name, or take the same command
      */
     public static Group<?, ?, ?> of(String name, Entity<?, ?, ?, ?>... kinds) {
+        JacksonVersion.check();
         return new Group<>(
-                name, new EventSourcedMachine<>(EntityMachine.of(List.of(kinds))), List.of(), 1);
+                name, new GroupLogic.OfEntities<>(Kinds.of(List.of(kinds))), List.of(), 1);
     }
 
+    /** Names the replicas that vote; an odd number is best. With partitions, the initial nodes. */
     public Group<S, C, R> withVoters(String... replicas) {
         return withVoters(List.of(replicas));
     }
 
     public Group<S, C, R> withVoters(List<String> replicas) {
-        return new Group<>(name, machine, replicas, partitions);
+        return new Group<>(name, logic, replicas, partitions);
     }
 
     /**
@@ -104,8 +110,8 @@ public record Group<S, C, R>(
      * @param count from 1 to 64
      */
     public Group<S, C, R> withPartitions(int count) {
-        checkPartitions(name, machine, count);
-        return new Group<>(name, machine, voters, count);
+        checkPartitions(count);
+        return new Group<>(name, logic, voters, count);
     }
 
     /** The names of this group and of its partitions. */
@@ -116,15 +122,40 @@ public record Group<S, C, R>(
                 .toList();
     }
 
-    /**
-     * @throws IllegalArgumentException when no voter is named, one is named twice, or a name is
-     *     invalid
-     * @hidden
-     */
-    public Roster roster() {
-        if (voters.isEmpty()) {
-            throw new IllegalArgumentException("the group " + name + " has no voters: name them");
-        }
-        return Roster.of(name, voters.toArray(String[]::new));
+    public String name() {
+        return name;
+    }
+
+    public List<String> voters() {
+        return voters;
+    }
+
+    /** The number of partitions; 0 for a group without partitions. */
+    public int partitions() {
+        return partitions;
+    }
+
+    @Override
+    protected GroupLogic<S, C, R> internals() {
+        return logic;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Group<?, ?, ?> that
+                && name.equals(that.name)
+                && logic.equals(that.logic)
+                && voters.equals(that.voters)
+                && partitions == that.partitions;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(name, logic, voters, partitions);
+    }
+
+    @Override
+    public String toString() {
+        return "the group " + name + " of " + voters;
     }
 }

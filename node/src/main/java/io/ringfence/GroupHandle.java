@@ -7,7 +7,6 @@ import io.ringfence.api.GroupSession;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Requester;
-import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -279,15 +278,6 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     }
 
     /**
-     * Empty unless {@code ringfence.inspector} is on.
-     *
-     * @hidden
-     */
-    default Optional<Inspector> inspector() {
-        return Optional.empty();
-    }
-
-    /**
      * What this node knows about its own replica and the leader. Completes exceptionally only when
      * the node stops.
      */
@@ -298,13 +288,6 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * Completes exceptionally only when the node stops.
      */
     CompletionStage<List<ReplicaStatus>> cluster();
-
-    /**
-     * The longest time without a leader that this node's settings allow.
-     *
-     * @hidden
-     */
-    FailoverBound failoverBound();
 
     /** Whether the group serves, as far as this node knows. */
     ServingState serving();

@@ -19,13 +19,16 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.Submitter;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Facade;
 import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.internal.LocalGroupHandle;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.context.GroupCreation;
+import io.ringfence.internal.definition.CurrentHandle;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Index;
@@ -56,7 +59,8 @@ import java.util.function.Supplier;
  * @param <C> commands and queries
  * @param <R> replies
  */
-public final class HostedGroup<C, R> implements Submitter<C, R> {
+public final class HostedGroup<C, R> extends Facade<CurrentHandle<C, R>>
+        implements Submitter<C, R> {
     private static final int STATUS_SECONDS = 5;
     private static final ServingState STARTING =
             new ServingState.NotServing("the node is starting");
@@ -107,7 +111,7 @@ public final class HostedGroup<C, R> implements Submitter<C, R> {
 
     /** The state machine that this node's replica runs. */
     public StateMachine<?, C, R> machine() {
-        return group.machine();
+        return Groups.machine(group);
     }
 
     Group<?, C, R> description() {
@@ -243,7 +247,7 @@ public final class HostedGroup<C, R> implements Submitter<C, R> {
      */
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         // Checked here too, because there may be no actor system yet.
-        EventSourcedMachine.require(name(), group.machine(), machine);
+        EventSourcedMachine.require(name(), Groups.machine(group), machine);
         return addHandler(outbox.name(), here -> here.deliver(machine, outbox));
     }
 
@@ -261,12 +265,12 @@ public final class HostedGroup<C, R> implements Submitter<C, R> {
         };
     }
 
-    /**
-     * The handle on the current actor system; empty while there is none.
-     *
-     * @hidden
-     */
-    public Optional<GroupHandle<C, R>> current() {
+    @Override
+    protected CurrentHandle<C, R> internals() {
+        return this::current;
+    }
+
+    Optional<GroupHandle<C, R>> current() {
         return ended.isDone() ? Optional.empty() : Optional.ofNullable(handle.getNow(null));
     }
 

@@ -9,8 +9,10 @@ import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.Facade;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
@@ -21,23 +23,14 @@ import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
-import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.calls.OperatorCall.Action;
 import io.ringfence.internal.calls.OutboxChange;
-import io.ringfence.internal.calls.PartitionCalls;
+import io.ringfence.internal.calls.PartitionOperations;
 import io.ringfence.internal.calls.Purge;
-import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.GroupEffects;
-import io.ringfence.internal.context.HostSetup;
-import io.ringfence.internal.inspect.Timeline;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
-import io.ringfence.internal.partition.RunningReplica;
-import io.ringfence.internal.table.ReleaseCode;
-import io.ringfence.internal.table.ReplicaTable;
-import io.ringfence.internal.table.TableDefinition;
-import io.ringfence.internal.table.TableRelease;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -46,15 +39,12 @@ import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -68,17 +58,15 @@ import java.util.function.Supplier;
  * @param <C> commands and queries
  * @param <R> replies
  */
-public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
+public final class HostedPartitions<C, R> extends Facade<PartitionOperations<C, R>>
+        implements PartitionedClient<C, R> {
     private final Group<?, C, R> group;
     private final Path directory;
     private final Traces traces;
     private final HostedGroup<?, ?> table;
     private final Map<String, EntityClient<?, ?, ?>> entities = new ConcurrentHashMap<>();
-    private final List<StateTable<?>> tables = new CopyOnWriteArrayList<>();
-    private final Purge.Host purges = new Purge.Host(this::calls, this::writtenTables);
-    private volatile Optional<NodePartitions<C, R>> current = Optional.empty();
-    private volatile PartitionCalls calls;
-    private volatile String url = "";
+    private final StateMachine<?, C, R> machine;
+    private final PartitionOperations<C, R> operations;
 
     HostedPartitions(
             Group<?, C, R> group,
@@ -91,6 +79,24 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
         this.table =
                 new HostedGroup<>(
                         NodeGroups.tableOf(group), isClosing, observations, Optional.of(this));
+        this.machine = Groups.machine(group);
+        this.operations = new PartitionOperations<>(group, EntityMachine.in(machine), new Table());
+    }
+
+    private final class Table implements PartitionOperations.Table {
+        @Override
+        public boolean isRunning() {
+            return table.current().isPresent();
+        }
+
+        @Override
+        public Registration addHandler(String outbox, Supplier<Registration> registering) {
+            return table.addHandler(outbox, handle -> registering.get());
+        }
+    }
+
+    StateMachine<?, C, R> machine() {
+        return machine;
     }
 
     Group<?, C, R> description() {
@@ -102,17 +108,15 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     }
 
     void start(ActorSystem<?> next) {
-        NodePartitions<C, R> node = Ringfence.get(next).partitions(group, directory, () -> url);
-        calls = new PartitionCalls(node);
-        current = Optional.of(node);
+        operations.moveTo(Ringfence.get(next).partitions(group, directory, operations::url));
     }
 
     /** The client of that kind of entity, if this group has the kind. */
     @SuppressWarnings("unchecked") // a name belongs to one kind
     <S, D, E, A> Optional<EntityClient<S, D, A>> entities(
             Class<? extends Entity<S, D, E, A>> type, Supplier<ActorSystem<?>> system) {
-        return EntityMachine.in(group.machine())
-                .flatMap(machine -> machine.kinds().ofClass(type))
+        return EntityMachine.in(machine)
+                .flatMap(all -> all.kinds().ofClass(type))
                 .map(kind -> entities.computeIfAbsent(kind.name(), any -> client(kind, system)))
                 .map(client -> (EntityClient<S, D, A>) client);
     }
@@ -124,57 +128,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     }
 
     Readiness readiness(boolean tableServes, Readiness ofTable) {
-        return current.orElseThrow().readiness(tableServes, ofTable);
-    }
-
-    /**
-     * The partitions on the current actor system; empty while there is none.
-     *
-     * @hidden
-     */
-    public Optional<NodePartitions<C, R>> current() {
-        return table.current().flatMap(any -> current);
-    }
-
-    /**
-     * The operator's calls to the {@link #current} partitions.
-     *
-     * @hidden
-     */
-    public Optional<PartitionCalls> calls() {
-        return current().map(any -> calls);
-    }
-
-    /**
-     * Tells the other nodes where this node's server for operators is.
-     *
-     * @hidden
-     */
-    public void servedAt(String operatorUrl) {
-        url = operatorUrl;
-    }
-
-    /**
-     * The names of the kinds of entity; empty for any other state machine.
-     *
-     * @hidden
-     */
-    public List<String> kindNames() {
-        return EntityMachine.in(group.machine())
-                .map(machine -> List.copyOf(machine.kindTypes().keySet()))
-                .orElse(List.of());
-    }
-
-    /**
-     * The kind of entity with that name, if the group has it.
-     *
-     * @hidden
-     */
-    public Optional<Kind<?, ?, ?, ?>> kind(String name) {
-        return EntityMachine.in(group.machine()).stream()
-                .flatMap(machine -> machine.kinds().all().stream())
-                .filter(kind -> kind.name().equals(name))
-                .findFirst();
+        return operations.latest().readiness(tableServes, ofTable);
     }
 
     /** The number of partitions. */
@@ -185,7 +139,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     /** Waits while this node is not a cluster member. */
     private <T> CompletionStage<Outcome<T>> request(
             Deadline deadline, Function<PartitionRouter<C, R>, CompletionStage<Outcome<T>>> send) {
-        return table.request(deadline, handle -> send.apply(current.orElseThrow().router()));
+        return table.request(deadline, handle -> send.apply(operations.latest().router()));
     }
 
     /** For what the router itself does not return as an outcome. */
@@ -252,9 +206,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      */
     @Override
     public ActorRef<GroupMessage<C, R>> ref() {
-        return current.orElseThrow(() -> new IllegalStateException("the node is starting"))
-                .router()
-                .ref();
+        return operations.latest().router().ref();
     }
 
     /**
@@ -263,7 +215,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      */
     public CompletionStage<List<PartitionStatus>> cluster() {
         return table.handle()
-                .thenCompose(any -> table.delivered(current.orElseThrow().statuses().all()));
+                .thenCompose(any -> table.delivered(operations.latest().statuses().all()));
     }
 
     /**
@@ -313,16 +265,10 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      */
     public CompletionStage<Outcome<List<String>>> purge(Duration within) {
         return table.delivered(
-                startPurge(within).outcome().thenApply(o -> o.map(Purge.Report::remaining)));
-    }
-
-    /**
-     * Like {@link #purge}, with its progress.
-     *
-     * @hidden
-     */
-    public Purge startPurge(Duration within) {
-        return Purge.start(purges, within);
+                operations
+                        .startPurge(within)
+                        .outcome()
+                        .thenApply(o -> o.map(Purge.Report::remaining)));
     }
 
     /**
@@ -342,39 +288,12 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     public CompletionStage<Outcome<List<String>>> erase(
             Map<String, ? extends Collection<String>> keys, Duration within) {
         try {
-            return table.delivered(startErasure(keys, within).outcome().thenApply(Purge::erased));
+            return table.delivered(
+                    operations.startErasure(keys, within).outcome().thenApply(Purge::erased));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(
                     new Outcome.Rejected<>(new Rejection.BadRequest(e.getMessage())));
         }
-    }
-
-    /**
-     * Like {@link #erase}, with its progress.
-     *
-     * @throws IllegalArgumentException if a kind or a key is invalid, or there is no key
-     * @hidden
-     */
-    public Purge startErasure(Map<String, ? extends Collection<String>> keys, Duration within) {
-        Set<String> ids = new LinkedHashSet<>();
-        keys.forEach(
-                (kind, all) -> {
-                    if (kind(kind).isEmpty()) {
-                        throw new IllegalArgumentException(
-                                "the kind must be one of the group's: " + kindNames());
-                    }
-                    all.forEach(key -> ids.add(EntityIds.of(kind, key)));
-                });
-        if (ids.isEmpty()) throw new IllegalArgumentException("an erasure needs at least one key");
-        return Purge.erase(purges, ids, within);
-    }
-
-    /** A trial has none, because their databases belong to the group that it copies. */
-    private List<TableDefinition<?>> writtenTables() {
-        if (current.filter(node -> HostSetup.isTrial(node.host().system())).isPresent()) {
-            return List.of();
-        }
-        return tables.stream().<TableDefinition<?>>map(StateTable::definition).toList();
     }
 
     /**
@@ -389,7 +308,11 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     private CompletionStage<List<Outcome<Long>>> change(OutboxChange change, Duration within) {
         Deadline end = Deadline.after(within);
         Function<Map<String, Long>, Long> sum = all -> all.values().stream().reduce(0L, Long::sum);
-        return each(end, (node, p) -> change.in(calls, p, end).thenApply(done -> done.map(sum)));
+        return each(
+                end,
+                (node, p) ->
+                        change.in(operations.latestCalls(), p, end)
+                                .thenApply(done -> done.map(sum)));
     }
 
     private <T> CompletionStage<List<Outcome<T>>> each(
@@ -397,7 +320,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
             BiFunction<NodePartitions<C, R>, Integer, CompletionStage<Outcome<T>>> send) {
         return table.delivered(
                 PartitionRouter.all(
-                        count(), p -> request(end, any -> send.apply(current.orElseThrow(), p))));
+                        count(), p -> request(end, any -> send.apply(operations.latest(), p))));
     }
 
     /**
@@ -406,11 +329,12 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      * of its key, to which it travels as a message if that is another one.
      */
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
-        EventSourcedMachine.require(group.name(), group.machine(), machine);
+        EventSourcedMachine.require(group.name(), this.machine, machine);
         return table.addHandler(
                 outbox.name(),
                 handle ->
-                        current.orElseThrow()
+                        operations
+                                .latest()
                                 .onEachReplica(
                                         replica -> replica.handle().deliver(machine, outbox)));
     }
@@ -423,63 +347,11 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      *     name
      */
     public Registration addTable(StateTable<?> added) {
-        TableDefinition<?> definition = added.definition();
-        var kind = definition.kindOf(group.name(), EntityMachine.in(group.machine()));
-        if (tables.stream().anyMatch(each -> each.name().equals(added.name()))) {
-            throw new IllegalArgumentException(
-                    "there is a table " + added.name() + " already: each needs another name");
-        }
-        String code = ReleaseCode.of(kind.entity().getClass());
-        Registration running =
-                table.addHandler(
-                        GroupEffects.TABLE + added.name(),
-                        handle -> {
-                            NodePartitions<C, R> node = current.orElseThrow();
-                            if (HostSetup.isTrial(node.host().system())) return () -> {};
-                            var release = new TableRelease(code, node::isRollingOut);
-                            return node.onEachReplica(
-                                    replica -> follow(definition, release, replica));
-                        });
-        tables.add(added);
-        return () -> {
-            running.close();
-            tables.remove(added);
-        };
+        return operations.addTable(Internals.of(added));
     }
 
-    private <S> Registration follow(
-            TableDefinition<S> definition, TableRelease release, RunningReplica<C, R> replica) {
-        GroupContext shared = replica.shared();
-        int number = Integer.parseInt(shared.group().substring(group.name().length() + 1));
-        return ReplicaTable.start(
-                shared,
-                replica.requester(),
-                new Partition(number, count()),
-                definition,
-                definition.kindOf(group.name(), EntityMachine.in(replica.machine())),
-                release);
-    }
-
-    /**
-     * The history of a kind, from the first of this node's tables that has one.
-     *
-     * @hidden
-     */
-    public Optional<Timeline> timeline(String kind) {
-        Optional<EntityMachine> machine = EntityMachine.in(group.machine());
-        return writtenTables().stream()
-                .filter(each -> each.history().isPresent())
-                .filter(each -> each.kindOf(group.name(), machine).name().equals(kind))
-                .findFirst()
-                .map(Timeline::new);
-    }
-
-    /**
-     * The tables that this node has.
-     *
-     * @hidden
-     */
-    public List<StateTable<?>> tables() {
-        return List.copyOf(tables);
+    @Override
+    protected PartitionOperations<C, R> internals() {
+        return operations;
     }
 }

@@ -16,6 +16,7 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.Initialization;
 import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.config.ConfigLists;
@@ -31,6 +32,7 @@ import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.internal.runtime.NodeProgram;
 import io.ringfence.internal.runtime.NodeRuntime;
 import io.ringfence.internal.runtime.ShutdownSequence;
+import io.ringfence.internal.runtime.StandaloneServer;
 import io.ringfence.internal.runtime.StoredGroups;
 import io.ringfence.internal.runtime.Trial;
 import io.ringfence.internal.runtime.UnsafeAccess;
@@ -46,6 +48,7 @@ import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,14 +129,14 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
             Optional<Function<ReplicaHost<C, R>, NodeProgram>> server) {
         UnsafeAccess.require();
         this.trial = Trial.of(setup.directory());
-        this.metrics = setup.metrics();
-        this.observations = setup.observations();
-        this.systems = setup.systems();
+        this.metrics = setup.options().metrics;
+        this.observations = setup.options().observations;
+        this.systems = setup.options().systems;
         this.settings = trial.map(alone -> alone.over(given)).orElse(given);
         this.first = setup.group();
         setup.all().forEach(group -> all.add(hosted(group, setup.directory())));
-        setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
-        setup.tables().forEach(this::addTable);
+        setup.options().outboxes.forEach(delivery -> all.forEach(delivery::addTo));
+        setup.options().tables.forEach(this::addTable);
         // These throw for an invalid setup, so they precede all that would have to be released.
         ClusterPort.check(settings);
         this.place = place(systems.isEmpty() && server.isEmpty());
@@ -283,14 +286,8 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
         }
     }
 
-    /**
-     * Runs the host of the standalone server on the calling thread, until the process is signalled
-     * to stop, or the replica cannot continue.
-     *
-     * @return whether the host stopped cleanly
-     * @hidden
-     */
-    public static <C, R> boolean serve(
+    /** See {@link StandaloneServer#serve}. */
+    static <C, R> boolean serve(
             ReplicaSetup<C, R> setup, Function<ReplicaHost<C, R>, NodeProgram> server)
             throws InterruptedException {
         ReplicaHost<C, R> host = new ReplicaHost<>(setup, settings(setup), Optional.of(server));
@@ -333,7 +330,7 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
     }
 
     private static Config loaded(ReplicaSetup<?, ?> setup) {
-        if (setup.systems().isEmpty()) {
+        if (setup.options().systems.isEmpty()) {
             return RingfenceConfig.load(
                     NO_AKKA_HOOKS.withFallback(ALONE).withFallback(setup.overrides()));
         }
@@ -466,7 +463,7 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
      * @throws IllegalArgumentException unless exactly one group of this host has that kind
      */
     public <S, D, E, A> EntityClient<S, D, A> entities(Class<? extends Entity<S, D, E, A>> kind) {
-        return entities(all.stream().flatMap(each -> each.partitions().stream()).toList(), kind);
+        return entities(withPartitions(), kind);
     }
 
     /** Like {@link #entities(Class)}, for a kind that several groups have. */
@@ -488,6 +485,39 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
                         : "several groups have the kind "
                                 + kind.getName()
                                 + ": pass the group too");
+    }
+
+    /** Calls {@link HostedPartitions#purge} on the group of entities. */
+    public CompletionStage<Outcome<List<String>>> purge(Duration within) {
+        return ofEntities().purge(within);
+    }
+
+    /** Calls {@link HostedPartitions#erase} on the group of entities. */
+    public CompletionStage<Outcome<List<String>>> erase(
+            Map<String, ? extends Collection<String>> keys, Duration within) {
+        return ofEntities().erase(keys, within);
+    }
+
+    /** The status of the group of entities: see {@link HostedPartitions#cluster}. */
+    public CompletionStage<List<PartitionStatus>> status() {
+        return ofEntities().cluster();
+    }
+
+    private HostedPartitions<?, ?> ofEntities() {
+        List<HostedPartitions<?, ?>> found =
+                withPartitions().stream()
+                        .filter(each -> EntityMachine.in(each.machine()).isPresent())
+                        .toList();
+        if (found.size() == 1) return found.get(0);
+        throw new IllegalStateException(
+                found.isEmpty()
+                        ? "this host has no group of entities"
+                        : "this host has several groups of entities: choose one with"
+                                + " partitioned(group)");
+    }
+
+    private List<HostedPartitions<?, ?>> withPartitions() {
+        return all.stream().flatMap(each -> each.partitions().stream()).toList();
     }
 
     /** All groups, in the order of the setup. For one with partitions, its placement table. */

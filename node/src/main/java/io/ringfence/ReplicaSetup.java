@@ -8,8 +8,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Facade;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.internal.config.Groups;
+import io.ringfence.internal.delivery.EntityOutboxes;
 import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.runtime.StandaloneServer;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.Database;
@@ -17,7 +22,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,33 +30,43 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The options with which a {@link ReplicaHost} starts. Immutable.
- *
- * @param overrides settings that take precedence over {@code application.conf}
- * @param database a database for this replica only; empty for the embedded PostgreSQL
- * @param systems creates the application's actor system; empty if the host creates it
- * @param further the other groups that have a replica on this node
- * @param metrics the registry for the metrics of all groups
- * @param outboxes the handlers of outboxes
- * @param observations the registry for traces
- * @param tables the tables of states, each with the name of its group
- */
-public record ReplicaSetup<C, R>(
-        Group<?, C, R> group,
-        Path directory,
-        Config overrides,
-        Optional<Database> database,
-        Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
-        List<Group<?, ?, ?>> further,
-        Optional<MeterRegistry> metrics,
-        List<Delivery<?, ?, ?>> outboxes,
-        ObservationRegistry observations,
-        Map<StateTable<?>, String> tables) {
+/** The options with which a {@link ReplicaHost} starts. Immutable. */
+public final class ReplicaSetup<C, R> extends Facade<StandaloneServer<ReplicaHost<C, R>>> {
+    private final Group<?, C, R> group;
+    private final Path directory;
+    private final Options options;
+
+    /** Changed only before a setup is created with it. */
+    static final class Options {
+        Config overrides = ConfigFactory.empty();
+        Optional<Database> database = Optional.empty();
+        Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems = Optional.empty();
+        Optional<MeterRegistry> metrics = Optional.empty();
+        ObservationRegistry observations = ObservationRegistry.NOOP;
+        final List<Group<?, ?, ?>> further = new ArrayList<>();
+        final List<Delivery<?, ?, ?>> outboxes = new ArrayList<>();
+
+        /** Each with the name of its group. */
+        final Map<StateTable<?>, String> tables = new LinkedHashMap<>();
+
+        private Options copy() {
+            Options copy = new Options();
+            copy.overrides = overrides;
+            copy.database = database;
+            copy.systems = systems;
+            copy.metrics = metrics;
+            copy.observations = observations;
+            copy.further.addAll(further);
+            copy.outboxes.addAll(outboxes);
+            copy.tables.putAll(tables);
+            return copy;
+        }
+    }
+
     /** The handler of an outbox, for the group with that state machine. */
-    public record Delivery<D, E, A>(EventSourced<?, D, E, A> machine, Outbox<E, D> outbox) {
+    record Delivery<D, E, A>(EventSourced<?, D, E, A> machine, Outbox<E, D> outbox) {
         boolean isFor(Group<?, ?, ?> group) {
-            return EventSourcedMachine.of(group.machine(), machine).isPresent();
+            return EventSourcedMachine.of(Groups.machine(group), machine).isPresent();
         }
 
         @SuppressWarnings("unchecked") // the machine is the same, and with it the types
@@ -63,78 +78,10 @@ public record ReplicaSetup<C, R>(
         }
     }
 
-    public ReplicaSetup {
-        further = List.copyOf(further);
-        outboxes = List.copyOf(outboxes);
-        tables = Map.copyOf(tables);
-    }
-
-    /** Creates a setup without tables. */
-    public ReplicaSetup(
-            Group<?, C, R> group,
-            Path directory,
-            Config overrides,
-            Optional<Database> database,
-            Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
-            List<Group<?, ?, ?>> further,
-            Optional<MeterRegistry> metrics,
-            List<Delivery<?, ?, ?>> outboxes,
-            ObservationRegistry observations) {
-        this(
-                group,
-                directory,
-                overrides,
-                database,
-                systems,
-                further,
-                metrics,
-                outboxes,
-                observations,
-                Map.of());
-    }
-
-    /** Creates a setup without traces. */
-    public ReplicaSetup(
-            Group<?, C, R> group,
-            Path directory,
-            Config overrides,
-            Optional<Database> database,
-            Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
-            List<Group<?, ?, ?>> further,
-            Optional<MeterRegistry> metrics,
-            List<Delivery<?, ?, ?>> outboxes) {
-        this(
-                group,
-                directory,
-                overrides,
-                database,
-                systems,
-                further,
-                metrics,
-                outboxes,
-                ObservationRegistry.NOOP);
-    }
-
-    /** Creates a setup without outbox handlers. */
-    public ReplicaSetup(
-            Group<?, C, R> group,
-            Path directory,
-            Config overrides,
-            Optional<Database> database,
-            Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
-            List<Group<?, ?, ?>> further,
-            Optional<MeterRegistry> metrics) {
-        this(group, directory, overrides, database, systems, further, metrics, List.of());
-    }
-
-    /** Creates a setup with one group, and without metrics and outbox handlers. */
-    public ReplicaSetup(
-            Group<?, C, R> group,
-            Path directory,
-            Config overrides,
-            Optional<Database> database,
-            Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems) {
-        this(group, directory, overrides, database, systems, List.of(), Optional.empty());
+    private ReplicaSetup(Group<?, C, R> group, Path directory, Options options) {
+        this.group = group;
+        this.directory = directory;
+        this.options = options;
     }
 
     /**
@@ -145,8 +92,7 @@ public record ReplicaSetup<C, R>(
      *     missing
      */
     public static <C, R> ReplicaSetup<C, R> of(Group<?, C, R> group, Path directory) {
-        return new ReplicaSetup<>(
-                group, directory, ConfigFactory.empty(), Optional.empty(), Optional.empty());
+        return new ReplicaSetup<>(group, directory, new Options());
     }
 
     /**
@@ -197,7 +143,7 @@ public record ReplicaSetup<C, R>(
 
     /** Adds settings, which take precedence over those of earlier calls. */
     public ReplicaSetup<C, R> withOverrides(Config settings) {
-        return changed(copy -> copy.overrides = settings.withFallback(overrides));
+        return changed(copy -> copy.overrides = settings.withFallback(overrides()));
     }
 
     /**
@@ -264,7 +210,7 @@ public record ReplicaSetup<C, R>(
                             + outbox.name()
                             + ": pass the same instance as to Group.of, after withGroup");
         }
-        if (outboxes.stream()
+        if (options.outboxes.stream()
                 .anyMatch(
                         each ->
                                 each.machine().equals(machine)
@@ -285,7 +231,7 @@ public record ReplicaSetup<C, R>(
      */
     public ReplicaSetup<C, R> withOutbox(Group<?, ?, ?> entities, EntityOutbox<?> outbox) {
         EntityMachine machine = machineOf(entities);
-        return withOutbox(machine, outbox.outbox(machine));
+        return withOutbox(machine, EntityOutboxes.of(outbox, machine));
     }
 
     /**
@@ -295,8 +241,8 @@ public record ReplicaSetup<C, R>(
      *     table of that name
      */
     public ReplicaSetup<C, R> withTable(Group<?, ?, ?> entities, StateTable<?> table) {
-        table.definition().kindOf(entities.name(), Optional.of(machineOf(entities)));
-        if (tables.keySet().stream().anyMatch(each -> each.name().equals(table.name()))) {
+        Internals.of(table).kindOf(entities.name(), Optional.of(machineOf(entities)));
+        if (options.tables.keySet().stream().anyMatch(each -> each.name().equals(table.name()))) {
             throw new IllegalArgumentException(
                     "there is a table " + table.name() + " already: each needs another name");
         }
@@ -308,7 +254,7 @@ public record ReplicaSetup<C, R>(
                 all().stream()
                         .filter(each -> each.name().equals(entities.name()))
                         .findFirst()
-                        .flatMap(each -> EntityMachine.in(each.machine()));
+                        .flatMap(each -> EntityMachine.in(Groups.machine(each)));
         if (machine.isEmpty()) {
             throw new IllegalArgumentException(
                     "this setup has no group of entities named %s: call withGroup first"
@@ -321,7 +267,7 @@ public record ReplicaSetup<C, R>(
     public List<Group<?, ?, ?>> all() {
         List<Group<?, ?, ?>> all = new ArrayList<>();
         all.add(group);
-        all.addAll(further);
+        all.addAll(options.further);
         return all;
     }
 
@@ -330,31 +276,37 @@ public record ReplicaSetup<C, R>(
         return ReplicaHost.start(this);
     }
 
-    private ReplicaSetup<C, R> changed(Consumer<Copy> change) {
-        Copy copy = new Copy();
-        change.accept(copy);
-        return new ReplicaSetup<>(
-                group,
-                directory,
-                copy.overrides,
-                copy.database,
-                copy.systems,
-                copy.further,
-                copy.metrics,
-                copy.outboxes,
-                copy.observations,
-                copy.tables);
+    /** The first group. */
+    public Group<?, C, R> group() {
+        return group;
     }
 
-    /** The components that can change. A generated builder would be public in this package. */
-    private final class Copy {
-        Config overrides = overrides();
-        Optional<Database> database = database();
-        Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems = systems();
-        final List<Group<?, ?, ?>> further = new ArrayList<>(further());
-        Optional<MeterRegistry> metrics = metrics();
-        final List<Delivery<?, ?, ?>> outboxes = new ArrayList<>(outboxes());
-        ObservationRegistry observations = observations();
-        final Map<StateTable<?>, String> tables = new HashMap<>(tables());
+    public Path directory() {
+        return directory;
+    }
+
+    /** The settings that take precedence over {@code application.conf}. */
+    public Config overrides() {
+        return options.overrides;
+    }
+
+    /** Empty for the embedded PostgreSQL. */
+    public Optional<Database> database() {
+        return options.database;
+    }
+
+    Options options() {
+        return options;
+    }
+
+    @Override
+    protected StandaloneServer<ReplicaHost<C, R>> internals() {
+        return program -> ReplicaHost.serve(this, program);
+    }
+
+    private ReplicaSetup<C, R> changed(Consumer<Options> change) {
+        Options copy = options.copy();
+        change.accept(copy);
+        return new ReplicaSetup<>(group, directory, copy);
     }
 }

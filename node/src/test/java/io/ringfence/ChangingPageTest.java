@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.config.Groups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -165,7 +166,7 @@ class ChangingPageTest {
             String name = each.getKey();
             Group<Object, Object, Object> group =
                     DocumentedRelease.group(name, compiled(each.getValue()));
-            started.codecs().put(name, group.machine().codec());
+            started.codecs().put(name, Groups.machine(group).codec());
             started.groups().put(name, Ringfence.get(node.system()).init(group.withVoters(VOTERS)));
         }
         nodes.put(replica, started);

@@ -16,6 +16,7 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.internal.delivery.EntityOutboxes;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
@@ -355,8 +356,8 @@ class EntityOutboxTest {
     }
 
     private static Outbox<EntityEvent, Object> bound(EntityOutbox<?> handler) {
-        return EntityOutbox.bound(
-                handler.outbox(EntityMachine.of(List.of(new Stock()))),
+        return EntityOutboxes.bound(
+                EntityOutboxes.of(handler, EntityMachine.of(List.of(new Stock()))),
                 new EventSourcedMachine<>(EntityMachine.of(List.of(new Diary()))));
     }
 

@@ -9,6 +9,7 @@ import io.ringfence.Ledger.Command;
 import io.ringfence.Ledger.Totals;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.PartitionsView;
@@ -91,7 +92,7 @@ public final class LedgerHosts implements AutoCloseable {
     }
 
     NodePartitions<Command, Totals> partitions(String node) {
-        return client(node).current().orElseThrow();
+        return Internals.of(client(node)).current().orElseThrow();
     }
 
     PartitionsView view(String node) {

@@ -9,6 +9,7 @@ import io.ringfence.Ledger.Command;
 import io.ringfence.Ledger.Totals;
 import io.ringfence.Ledger.Transfer;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.partition.Row;
 import java.nio.file.Path;
@@ -135,7 +136,7 @@ class PartitionFaultsTest {
     }
 
     private int version(String host, int partition) {
-        return hosts.client(host)
+        return Internals.of(hosts.client(host))
                 .current()
                 .flatMap(node -> node.replica(partition))
                 .flatMap(replica -> replica.status().toCompletableFuture().join().versions())

@@ -25,6 +25,7 @@ import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.LeaseHolder;
 import io.ringfence.machines.LeaseReply;
@@ -146,7 +147,7 @@ class PublicStagesTest {
                         .start();
         handle = host.group().toCompletableFuture().join();
         RingfenceClient client = RingfenceClient.get(host.system());
-        service = client.group("tally", TALLY.machine().codec());
+        service = client.group("tally", Groups.machine(TALLY).codec());
         router = client.partitioned("ledger", LEDGER.codec(), Ledger.Command::account);
         done(router.query(new Ledger.Read("a"), TIMEOUT));
         done(host.partitioned(PARTITIONED).query(new Ledger.Read("a"), TIMEOUT));

@@ -17,6 +17,7 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.protocol.partition.MoveRules;
 import io.ringfence.protocol.partition.Placement;
@@ -149,7 +150,7 @@ public class TestMember implements AutoCloseable {
     }
 
     private static void assertPreferredLeaders(HostedPartitions<?, ?> group) {
-        Placement table = group.current().orElseThrow().view().table();
+        Placement table = Internals.of(group).current().orElseThrow().view().table();
         assertThat(group.cluster().toCompletableFuture().join())
                 .map(partition -> partition.leader().map(ReplicaStatus::replica))
                 .isNotEmpty()

@@ -6,9 +6,7 @@ public final class NotDone extends RuntimeException {
 
     private final transient Outcome<?> outcome;
 
-    /**
-     * @hidden
-     */
+    /** The outcome must be {@code Rejected} or {@code Unknown}. */
     public NotDone(Outcome<?> outcome) {
         super(describe(outcome));
         this.outcome = outcome;

@@ -1,6 +1,7 @@
 package io.ringfence.entity;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.ringfence.api.internal.Facade;
 import io.ringfence.api.internal.MigrationStep;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Type;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  *
  * @param <S> the class of the last revision
  */
-public final class Migration<S> {
+public final class Migration<S> extends Facade<List<MigrationStep>> {
     private final List<MigrationStep> steps;
 
     private Migration(List<MigrationStep> steps) {
@@ -80,12 +81,8 @@ public final class Migration<S> {
         return MethodType.methodType(type).wrap().returnType();
     }
 
-    /**
-     * One for each revision.
-     *
-     * @hidden
-     */
-    public List<MigrationStep> steps() {
+    @Override
+    protected List<MigrationStep> internals() {
         return steps;
     }
 }

@@ -43,11 +43,7 @@ public sealed interface MemberChange {
         }
     }
 
-    /**
-     * This voter becomes a learner. Ringfence uses it for the placement table of partitions.
-     *
-     * @hidden
-     */
+    /** This voter becomes a learner. */
     record Demote(ReplicaId voter) implements MemberChange {}
 
     static MemberChange add(String... replicas) {

@@ -11,6 +11,7 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.app.internal.PortProbe;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.NodeMetrics;
@@ -72,7 +73,7 @@ public final class Node {
                             .withOverrides(overrides)
                             .withMetrics(metrics.registry());
             setup = settings.database().map(setup::withDatabase).orElse(setup);
-            return ReplicaHost.serve(setup, host -> new Server(host, listening)) ? 0 : 1;
+            return Internals.of(setup).serve(host -> new Server(host, listening)) ? 0 : 1;
         }
     }
 

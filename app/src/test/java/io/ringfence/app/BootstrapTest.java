@@ -24,6 +24,7 @@ import io.ringfence.http.Token;
 import io.ringfence.http.tls.Authority;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
 import io.ringfence.internal.runtime.NodePlace;
@@ -219,8 +220,8 @@ class BootstrapTest {
         NodeSettings own = node.settings();
         NodePlace place =
                 new NodePlace(
-                        List.of(own.group().roster().group()),
-                        own.group().roster(),
+                        List.of(Groups.roster(own.group()).group()),
+                        Groups.roster(own.group()),
                         own.replica(),
                         own.cluster().toString(),
                         List.of());

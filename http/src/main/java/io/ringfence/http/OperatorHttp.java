@@ -7,6 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.http.internal.routes.MachineWatches;
 import io.ringfence.http.internal.server.Routes;
@@ -125,7 +126,11 @@ public final class OperatorHttp implements AutoCloseable {
                         ? server.urlAt(Trial.HOST)
                         : advertisedUrl(server, listening, config);
         if (host.isTrial()) LOG.info("the status page of this trial is at {}/", url);
-        host.groups().forEach(group -> group.partitions().ifPresent(all -> all.servedAt(url)));
+        host.groups()
+                .forEach(
+                        group ->
+                                group.partitions()
+                                        .ifPresent(all -> Internals.of(all).servedAt(url)));
         return new OperatorHttp(server, new MachineWatches(config, routes));
     }
 

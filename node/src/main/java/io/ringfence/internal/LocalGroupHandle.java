@@ -389,12 +389,17 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
                 this, event.isPresent() ? Kind.DROP : Kind.DROP_ALL, outbox, event, within);
     }
 
-    @Override
+    /** Each handle of a node is one of these. */
+    public static <C, R> LocalGroupHandle<C, R> of(GroupHandle<C, R> handle) {
+        return (LocalGroupHandle<C, R>) handle;
+    }
+
+    /** Empty unless {@code ringfence.inspector} is on. */
     public Optional<Inspector> inspector() {
         return inspector;
     }
 
-    @Override
+    /** The longest time without a leader that this node's settings allow. */
     public FailoverBound failoverBound() {
         return FailoverBound.of(system.settings().config());
     }

@@ -15,9 +15,9 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.delivery.EntityOutboxes;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.delivery.OutboxDelivery;
-import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.codec.EffectsCodec;
@@ -68,7 +68,7 @@ final class LocalOutboxes<C, R> {
                 LeaderTaskRunner.start(
                         shared.group() + "-outbox-" + outbox.name(),
                         new OutboxDelivery<>(
-                                shared, sourced, EntityOutbox.bound(outbox, sourced), requester),
+                                shared, sourced, EntityOutboxes.bound(outbox, sourced), requester),
                         shared.published(),
                         shared.groupSettings().slowCall());
         AtomicBoolean closed = new AtomicBoolean();

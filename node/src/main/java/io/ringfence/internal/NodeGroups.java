@@ -28,6 +28,7 @@ import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.internal.config.GroupValidator;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.NodeAddress;
 import io.ringfence.internal.config.Rosters;
@@ -176,7 +177,7 @@ public final class NodeGroups {
 
     /** See {@link io.ringfence.Ringfence#init}. */
     public synchronized <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
-        if (EventSourcedMachine.isPartitioned(group.machine())) {
+        if (EventSourcedMachine.isPartitioned(Groups.machine(group))) {
             throw new IllegalArgumentException(
                     "the state machine of "
                             + group.name()
@@ -185,7 +186,7 @@ public final class NodeGroups {
         }
         return local(
                 asHosted(group),
-                () -> checked(types(group), group.machine(), List.of(group.name())),
+                () -> checked(types(group), Groups.machine(group), List.of(group.name())),
                 ReplicaIdentity.Role.PLAIN);
     }
 
@@ -206,7 +207,7 @@ public final class NodeGroups {
         if (before != null) return existingHandle(before, group);
         Roster roster = roster(group);
         GroupTypes own = types.get();
-        StateMachine<S, C, R> machine = own.withDefaults(group.machine());
+        StateMachine<S, C, R> machine = own.withDefaults(Groups.machine(group));
         GroupContext shared =
                 createContext(roster, machine, own, Optional.empty(), new HeapStorage());
         verdicts.add(
@@ -227,7 +228,7 @@ public final class NodeGroups {
 
     /** Akka would drop the messages that carry a larger shape. */
     private GroupTypes types(Group<?, ?, ?> group) {
-        GroupTypes types = GroupTypes.of(group.machine(), tree.manual());
+        GroupTypes types = GroupTypes.of(Groups.machine(group), tree.manual());
         long needed = (long) types.program(false).shape().sizeBytes() + GuestConfig.ENVELOPE_BYTES;
         if (needed <= tree.frameBytes()) return types;
         throw new IllegalArgumentException(
@@ -281,19 +282,22 @@ public final class NodeGroups {
         var table =
                 local(
                         tableOf(group),
-                        () -> checked(types.forTable(), group.machine(), names),
+                        () -> checked(types.forTable(), Groups.machine(group), names),
                         ReplicaIdentity.Role.TABLE);
         hosted.tableStarted();
         GroupTypes activated = table.running().shared().types();
         boolean history =
-                EntityMachine.in(group.machine()).filter(EntityMachine::expectsHistory).isPresent();
+                EntityMachine.in(Groups.machine(group))
+                        .filter(EntityMachine::expectsHistory)
+                        .isPresent();
         AtomicBoolean explained = new AtomicBoolean(history || tree.groups().get().inspector());
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(
                                 system,
                                 (EventSourcedMachine<?, C, ?, R>)
-                                        activated.withDefaults(logging(group.machine(), explained)),
+                                        activated.withDefaults(
+                                                logging(Groups.machine(group), explained)),
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),

@@ -1,7 +1,7 @@
 package io.ringfence.outbox;
 
-import io.ringfence.api.internal.codec.AwaitsUpgrade;
-import io.ringfence.entity.internal.EntityEvent;
+import io.ringfence.api.internal.Facade;
+import io.ringfence.outbox.internal.DeliveryKey;
 import io.ringfence.protocol.effects.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,29 +24,27 @@ import java.util.function.Function;
  *
  * @param <E> events
  */
-public final class DeliveryPolicy<E> {
+public final class DeliveryPolicy<E> extends Facade<DeliveryKey<E>> {
     /** One call at a time, attempts without end, and pauses that double from 100 ms to 30 s. */
     public static final DeliveryPolicy<Object> DEFAULT =
             new DeliveryPolicy<>(
-                    1, event -> "", new Retries(Integer.MAX_VALUE, Backoff.DEFAULT, List.of()));
+                    1,
+                    new DeliveryKey<>(event -> "", false),
+                    new Retries(Integer.MAX_VALUE, Backoff.DEFAULT, List.of()));
 
     /** Each call takes two threads. */
     private static final int CONCURRENCY_MAX = 256;
 
     private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
-    /** Stands for an event's entity, which is known even if the event cannot be decoded. */
-    @SuppressWarnings("UnnecessaryLambda") // recognized by its identity
-    private static final Function<Object, ?> BY_ENTITY = event -> "entity";
-
     private record Retries(
             int attempts, Backoff backoff, List<Class<? extends Throwable>> permanent) {}
 
     private final int concurrency;
-    private final Function<? super E, ?> key;
+    private final DeliveryKey<E> key;
     private final Retries retries;
 
-    private DeliveryPolicy(int concurrency, Function<? super E, ?> key, Retries retries) {
+    private DeliveryPolicy(int concurrency, DeliveryKey<E> key, Retries retries) {
         this.concurrency = concurrency;
         this.key = key;
         this.retries = retries;
@@ -61,6 +59,10 @@ public final class DeliveryPolicy<E> {
      * @param key must not block. Its results are compared by {@code equals}
      */
     public <F extends E> DeliveryPolicy<F> withConcurrency(int calls, Function<? super F, ?> key) {
+        return concurrent(calls, new DeliveryKey<>(Objects.requireNonNull(key, "key"), false));
+    }
+
+    private <F> DeliveryPolicy<F> concurrent(int calls, DeliveryKey<F> other) {
         if (calls < 1 || calls > CONCURRENCY_MAX) {
             throw new IllegalArgumentException(
                     "the number of concurrent calls is "
@@ -68,7 +70,7 @@ public final class DeliveryPolicy<E> {
                             + ", but must be from 1 to "
                             + CONCURRENCY_MAX);
         }
-        return new DeliveryPolicy<>(calls, Objects.requireNonNull(key, "key"), retries);
+        return new DeliveryPolicy<>(calls, other, retries);
     }
 
     /**
@@ -76,24 +78,7 @@ public final class DeliveryPolicy<E> {
      * entity. In any other outbox all events have the same key.
      */
     public DeliveryPolicy<E> withConcurrencyByEntity(int calls) {
-        return withConcurrency(calls, BY_ENTITY);
-    }
-
-    /** An event that the handler does not take gets a key of its own, so it never waits. */
-    DeliveryPolicy<EntityEvent> forEntities(Function<EntityEvent, Optional<? extends E>> taken) {
-        boolean byEntity = key.equals(BY_ENTITY);
-        Function<EntityEvent, Object> keyOfStored =
-                stored -> {
-                    try {
-                        Optional<? extends E> event = taken.apply(stored);
-                        if (event.isEmpty()) return new Object();
-                        return byEntity ? stored.id() : keyOf(event.get());
-                    } catch (AwaitsUpgrade e) {
-                        if (byEntity) return stored.id();
-                        throw e;
-                    }
-                };
-        return new DeliveryPolicy<>(concurrency, keyOfStored, retries);
+        return concurrent(calls, new DeliveryKey<>(event -> "entity", true));
     }
 
     /**
@@ -142,7 +127,12 @@ public final class DeliveryPolicy<E> {
     }
 
     public Object keyOf(E event) {
-        return key.apply(event);
+        return key.function().apply(event);
+    }
+
+    @Override
+    protected DeliveryKey<E> internals() {
+        return key;
     }
 
     /**

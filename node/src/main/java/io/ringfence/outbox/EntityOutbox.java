@@ -1,21 +1,12 @@
 package io.ringfence.outbox;
 
 import io.ringfence.api.Effects;
-import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.codec.AwaitsUpgrade;
-import io.ringfence.api.internal.codec.ReleaseTypes;
-import io.ringfence.entity.internal.EntityEvent;
-import io.ringfence.entity.internal.EntityMachine;
-import io.ringfence.entity.internal.Kind;
-import io.ringfence.entity.internal.Kinds;
-import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.api.internal.Facade;
+import io.ringfence.outbox.internal.EntityHandler;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
@@ -33,7 +24,7 @@ import javax.sql.DataSource;
  *
  * @param <E> the class of an event, or a common parent of several
  */
-public final class EntityOutbox<E> {
+public final class EntityOutbox<E> extends Facade<EntityHandler<E>> {
     /** Handles one event at a time. */
     @FunctionalInterface
     public interface Handler<E> {
@@ -52,22 +43,20 @@ public final class EntityOutbox<E> {
     }
 
     private final String name;
-    private final Class<E> type;
-    private final Function<Selection<E>, Outbox<EntityEvent, Object>> adapter;
+    private final EntityHandler<E> handler;
 
-    private EntityOutbox(
-            String name,
-            Class<E> type,
-            Function<Selection<E>, Outbox<EntityEvent, Object>> adapter) {
+    private EntityOutbox(String name, EntityHandler<E> handler) {
         Effects.checkedOutbox(name);
+        Objects.requireNonNull(handler.type(), "type");
         this.name = name;
-        this.type = Objects.requireNonNull(type, "type");
-        this.adapter = adapter;
+        this.handler = handler;
     }
 
     /** One call at a time in each partition, in the order of its log, without dead letters. */
     public static <E> EntityOutbox<E> each(String name, Class<E> type, Handler<E> handler) {
-        return calling(name, type, Optional.empty(), handler);
+        Objects.requireNonNull(handler, "handler");
+        return new EntityOutbox<>(
+                name, new EntityHandler.Calling<>(type, Optional.empty(), handler));
     }
 
     /**
@@ -76,17 +65,10 @@ public final class EntityOutbox<E> {
      */
     public static <E> EntityOutbox<E> each(
             String name, Class<E> type, DeliveryPolicy<? super E> policy, Handler<E> handler) {
-        return calling(name, type, Optional.of(Objects.requireNonNull(policy, "policy")), handler);
-    }
-
-    private static <E> EntityOutbox<E> calling(
-            String name,
-            Class<E> type,
-            Optional<DeliveryPolicy<? super E>> policy,
-            Handler<E> handler) {
+        Objects.requireNonNull(policy, "policy");
         Objects.requireNonNull(handler, "handler");
         return new EntityOutbox<>(
-                name, type, events -> Outbox.each(name, new Calls<>(events, policy, handler)));
+                name, new EntityHandler.Calling<>(type, Optional.of(policy), handler));
     }
 
     /**
@@ -96,10 +78,7 @@ public final class EntityOutbox<E> {
             String name, Class<E> type, DataSource target, SqlHandler<E> handler) {
         Objects.requireNonNull(target, "target");
         Objects.requireNonNull(handler, "handler");
-        return new EntityOutbox<>(
-                name,
-                type,
-                events -> Outbox.jdbcBatches(name, target, new Writes<>(events, handler)));
+        return new EntityOutbox<>(name, new EntityHandler.Writing<>(type, target, handler));
     }
 
     /** The name that decisions publish to. */
@@ -107,135 +86,8 @@ public final class EntityOutbox<E> {
         return name;
     }
 
-    /**
-     * Whether one of those kinds has events of this handler's type.
-     *
-     * @hidden
-     */
-    public boolean isFor(EntityMachine machine) {
-        return !Selection.of(type, machine.kinds()).publishers().isEmpty();
-    }
-
-    /**
-     * This handler for the stored events. Throws {@link IllegalArgumentException} unless it {@link
-     * #isFor} that machine.
-     *
-     * @hidden
-     */
-    public Outbox<EntityEvent, Object> outbox(EntityMachine machine) {
-        if (isFor(machine)) return adapter.apply(Selection.of(type, machine.kinds()));
-        throw new IllegalArgumentException(
-                ("the outbox %s takes %s, which is not an event of the kinds %s: name the class of"
-                                + " an event, or its sealed parent")
-                        .formatted(name, type.getName(), machine.kinds()));
-    }
-
-    /**
-     * Makes a result of {@link #outbox} decode with one replica's state machine, which knows the
-     * stored defaults (ADR 0073). Returns any other handler as it is.
-     *
-     * @hidden
-     */
-    @SuppressWarnings("unchecked") // the copy of a handler has the same types
-    public static <E, C> Outbox<E, C> bound(Outbox<E, C> outbox, StateMachine<?, C, ?> replica) {
-        Optional<Kinds> kinds = EntityMachine.in(replica).map(EntityMachine::kinds);
-        if (outbox instanceof Outbox.Each<?, ?> each && each.handler() instanceof Calls<?> calls) {
-            return (Outbox<E, C>) Outbox.each(outbox.name(), calls.with(kinds.orElseThrow()));
-        }
-        if (outbox instanceof Outbox.Batches<?, ?> batches
-                && batches.handler() instanceof SqlTarget<?> target
-                && target.handler() instanceof Writes<?> writes) {
-            return (Outbox<E, C>)
-                    Outbox.batches(outbox.name(), target.with(writes.with(kinds.orElseThrow())));
-        }
-        return outbox;
-    }
-
-    /** Finds the events of one type. It decodes only those of the kinds that have that type. */
-    private record Selection<E>(Class<E> type, Kinds kinds, List<Kind<?, ?, ?, ?>> publishers) {
-        static <E> Selection<E> of(Class<E> type, Kinds kinds) {
-            return new Selection<>(
-                    type,
-                    kinds,
-                    kinds.all().stream()
-                            .filter(
-                                    kind ->
-                                            includes(
-                                                    kind.types().classOf(ReleaseTypes.EVENTS),
-                                                    type))
-                            .toList());
-        }
-
-        private static boolean includes(Class<?> events, Class<?> type) {
-            if (type.isAssignableFrom(events) || events.isAssignableFrom(type)) return true;
-            return events.isSealed()
-                    && Stream.of(events.getPermittedSubclasses())
-                            .anyMatch(each -> includes(each, type));
-        }
-
-        Optional<E> event(EntityEvent stored) {
-            Kind<?, ?, ?, ?> kind = kinds.ofId(stored.id());
-            // The later release may have given any kind that type.
-            if (!publishers.contains(kind) && !kind.isRolledBack()) return Optional.empty();
-            try {
-                return Optional.of(kind.event(stored.event()))
-                        .filter(type::isInstance)
-                        .map(type::cast);
-            } catch (AwaitsUpgrade e) {
-                throw e.in(stored.id());
-            }
-        }
-
-        Optional<Published<E>> published(Published<EntityEvent> p) {
-            return event(p.event())
-                    .map(
-                            own ->
-                                    new Published<>(
-                                            p.id(),
-                                            p.position(),
-                                            p.time(),
-                                            own,
-                                            p.origin(),
-                                            p.metadata()));
-        }
-    }
-
-    private record Calls<E>(
-            Selection<E> events, Optional<DeliveryPolicy<? super E>> given, Handler<E> handler)
-            implements Outbox.Handler<EntityEvent, Object> {
-        Calls<E> with(Kinds kinds) {
-            return new Calls<>(Selection.of(events.type(), kinds), given, handler);
-        }
-
-        @Override
-        public Optional<Object> handle(Published<EntityEvent> next) throws Exception {
-            Optional<Published<E>> own = events.published(next);
-            if (own.isEmpty()) return Optional.empty();
-            Optional<?> command = handler.handle(EntityIds.key(next.event().id()), own.get());
-            return Objects.requireNonNull(command, "the handler returned null")
-                    .map(Object.class::cast);
-        }
-
-        @Override
-        public Optional<DeliveryPolicy<? super EntityEvent>> policy() {
-            return given.map(policy -> policy.forEntities(events::event));
-        }
-    }
-
-    private record Writes<E>(Selection<E> events, SqlHandler<E> handler)
-            implements Outbox.SqlBatchHandler<EntityEvent> {
-        Writes<E> with(Kinds kinds) {
-            return new Writes<>(Selection.of(events.type(), kinds), handler);
-        }
-
-        @Override
-        public void handle(Connection sql, List<Published<EntityEvent>> batch) throws SQLException {
-            for (Published<EntityEvent> each : batch) {
-                Optional<Published<E>> own = events.published(each);
-                if (own.isPresent()) {
-                    handler.handle(sql, EntityIds.key(each.event().id()), own.get());
-                }
-            }
-        }
+    @Override
+    protected EntityHandler<E> internals() {
+        return handler;
     }
 }

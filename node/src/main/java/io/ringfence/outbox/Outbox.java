@@ -1,6 +1,7 @@
 package io.ringfence.outbox;
 
 import io.ringfence.api.Effects;
+import io.ringfence.outbox.internal.SqlTarget;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,16 +1,15 @@
 package io.ringfence.table;
 
+import io.ringfence.api.internal.Facade;
 import io.ringfence.entity.Entity;
 import io.ringfence.internal.table.TableDefinition;
 import io.ringfence.internal.table.TablePositions;
-import io.ringfence.outbox.internal.Transactions;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -25,7 +24,7 @@ import javax.sql.DataSource;
  *
  * @param <S> the state of one entity
  */
-public final class StateTable<S> {
+public final class StateTable<S> extends Facade<TableDefinition<S>> {
     /** Keeps further tables up to date, in the transaction that writes the entity's row. */
     @FunctionalInterface
     public interface Handler<S> {
@@ -111,21 +110,8 @@ public final class StateTable<S> {
         return TablePositions.await(definition, key, at, within);
     }
 
-    /**
-     * The same table, whose transactions a framework begins and ends.
-     *
-     * @hidden
-     */
-    public StateTable<S> in(Function<DataSource, Transactions> transactions) {
-        return new StateTable<>(definition.in(transactions.apply(definition.database())));
-    }
-
-    /**
-     * What the node works with.
-     *
-     * @hidden
-     */
-    public TableDefinition<S> definition() {
+    @Override
+    protected TableDefinition<S> internals() {
         return definition;
     }
 }

@@ -17,6 +17,7 @@ import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Consistency;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.protocol.EntryId;
 import java.io.File;
@@ -154,8 +155,14 @@ class DamagedSegmentsTest {
 
     private GroupHandle<?, ?> partition(String node) {
         var partitions = hosts.get(node).partitioned(group);
-        await(() -> assertThat(partitions.current().flatMap(all -> all.replica(0))).isPresent());
-        return partitions.current().orElseThrow().replica(0).orElseThrow();
+        await(
+                () ->
+                        assertThat(
+                                        Internals.of(partitions)
+                                                .current()
+                                                .flatMap(all -> all.replica(0)))
+                                .isPresent());
+        return Internals.of(partitions).current().orElseThrow().replica(0).orElseThrow();
     }
 
     private ReplicaStatus status(String node) {

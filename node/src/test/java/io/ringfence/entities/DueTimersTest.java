@@ -16,6 +16,7 @@ import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.EntityStorage;
@@ -127,7 +128,12 @@ class DueTimersTest {
                         .start();
         bells = host.entities(Bell.class);
         done(bells.state("first", TIMEOUT));
-        partition = host.partitioned(group).current().orElseThrow().replica(0).orElseThrow();
+        partition =
+                Internals.of(host.partitioned(group))
+                        .current()
+                        .orElseThrow()
+                        .replica(0)
+                        .orElseThrow();
         EntityFiles files = ((EntityStorage) Contexts.of(partition).storage()).files();
         files.beforeRead(() -> readingThreads.add(Thread.currentThread().getName()));
     }

@@ -18,6 +18,7 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Partitioned;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entities.Notes.Note;
 import io.ringfence.entity.EntityClient;
@@ -148,7 +149,8 @@ class EntityLimitsTest {
     }
 
     private static GroupEffects effects(Group<?, ?, ?> group, int partition) {
-        var replica = host.partitioned(group).current().orElseThrow().replica(partition);
+        var replica =
+                Internals.of(host.partitioned(group)).current().orElseThrow().replica(partition);
         return Contexts.of(replica.orElseThrow()).effects();
     }
 
@@ -303,7 +305,12 @@ class EntityLimitsTest {
     @Test
     void manyTimersOfLongKeysSlowWritesAndStayWithinTheBudget() {
         IntFunction<String> id = n -> key(0, "k".repeat(480) + n);
-        var replica = host.partitioned(GROUP).current().orElseThrow().replica(0).orElseThrow();
+        var replica =
+                Internals.of(host.partitioned(GROUP))
+                        .current()
+                        .orElseThrow()
+                        .replica(0)
+                        .orElseThrow();
         GroupContext shared = Contexts.of(replica);
         LongAccumulator peakBytes = new LongAccumulator(Math::max, 0);
 

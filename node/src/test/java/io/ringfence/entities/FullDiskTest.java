@@ -10,6 +10,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.memory.NodeDisk;
@@ -75,7 +76,7 @@ class FullDiskTest {
             List<String> ids = IntStream.range(0, 200).mapToObj(n -> "n" + n).toList();
             for (String id : ids) done(notes.submit(new Notes.Write(id, text), TIMEOUT));
             var group = host.partitioned(NOTES);
-            var replica = group.current().orElseThrow().replica(0).orElseThrow();
+            var replica = Internals.of(group).current().orElseThrow().replica(0).orElseThrow();
             done(replica.snapshot(TIMEOUT));
             var segments = Contexts.of(replica).storage().segments().orElseThrow();
             TestMember.await(

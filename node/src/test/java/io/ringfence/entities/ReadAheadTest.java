@@ -19,6 +19,7 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.Entity;
@@ -137,7 +138,12 @@ class ReadAheadTest {
         stocks = host.entities(Stock.class);
         orders = host.entities(Order.class);
         done(stocks.state("first", TIMEOUT));
-        partition = host.partitioned(group).current().orElseThrow().replica(0).orElseThrow();
+        partition =
+                Internals.of(host.partitioned(group))
+                        .current()
+                        .orElseThrow()
+                        .replica(0)
+                        .orElseThrow();
         files = ((EntityStorage) Contexts.of(partition).storage()).files();
         files.limitHeap(0);
     }

@@ -15,6 +15,7 @@ import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.EntityMessage;
 import io.ringfence.internal.partition.NodePartitions;
@@ -67,7 +68,7 @@ class WaitFaultsTest {
     }
 
     private NodePartitions<?, ?> partitions(String node) {
-        return hosts.get(node).partitioned(shop).current().orElseThrow();
+        return Internals.of(hosts.get(node).partitioned(shop)).current().orElseThrow();
     }
 
     /** Returns once the wait has seen the state after its command. */

@@ -13,6 +13,7 @@ import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.internal.table.HistoryPage;
@@ -243,7 +244,8 @@ class RefusedRowsTest {
 
     /** The text after each decision, the oldest first. */
     private List<String> timeline(String key) {
-        var page = HistoryPage.read(table.definition(), "page/" + key, Long.MAX_VALUE, 50, TIMEOUT);
+        var page =
+                HistoryPage.read(Internals.of(table), "page/" + key, Long.MAX_VALUE, 50, TIMEOUT);
         return page.rows().stream()
                 .sorted((a, b) -> Long.compare(a.id(), b.id()))
                 .map(row -> row.json().get("after").toString())

@@ -18,6 +18,7 @@ import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
@@ -206,7 +207,13 @@ class StateTableTest {
         List<Outcome<EntryId>> markers = shop.snapshot(TIMEOUT).toCompletableFuture().join();
         for (int p = 0; p < markers.size(); p++) {
             var replica =
-                    shop.current().orElseThrow().running(p).orElseThrow().shared().published();
+                    Internals.of(shop)
+                            .current()
+                            .orElseThrow()
+                            .running(p)
+                            .orElseThrow()
+                            .shared()
+                            .published();
             EntryId marker = markers.get(p).orElseThrow();
             await(
                     () ->

@@ -13,6 +13,7 @@ import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.internal.table.HistoryPage;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -219,7 +220,8 @@ class TableDatabaseTest {
         String text = "😀 'a' \"b\" \\ {c,d} ?";
         StateTable<Text> table = add(east, "simple", model.source("preferQueryMode=simple"));
         assertThat(table.await(text, write(east, text, text), TIMEOUT)).isTrue();
-        var page = HistoryPage.read(table.definition(), "page/" + text, Long.MAX_VALUE, 9, TIMEOUT);
+        var page =
+                HistoryPage.read(Internals.of(table), "page/" + text, Long.MAX_VALUE, 9, TIMEOUT);
         assertThat(page.rows()).hasSize(1);
 
         removeTables();

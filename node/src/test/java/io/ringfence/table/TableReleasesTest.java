@@ -15,6 +15,7 @@ import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.internal.table.HistoryPage;
 import io.ringfence.outbox.OutboxStatus;
@@ -254,7 +255,7 @@ class TableReleasesTest {
         await(
                 () ->
                         assertThat(statuses())
-                                .hasSize(2 * shop.tables().size())
+                                .hasSize(2 * Internals.of(shop).tables().size())
                                 .allMatch(each -> each.events() == 0));
     }
 
@@ -295,7 +296,7 @@ class TableReleasesTest {
     }
 
     private List<String> timeline(String key) {
-        return HistoryPage.read(table.definition(), "customer/" + key, Long.MAX_VALUE, 9, TIMEOUT)
+        return HistoryPage.read(Internals.of(table), "customer/" + key, Long.MAX_VALUE, 9, TIMEOUT)
                 .rows()
                 .stream()
                 .map(row -> row.json().toString())

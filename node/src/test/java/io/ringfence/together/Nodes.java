@@ -15,6 +15,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.context.GroupContext;
@@ -100,9 +101,15 @@ final class Nodes implements AutoCloseable {
     }
 
     private void addReplica(HostedPartitions<Command, Reply> node, int partition) {
-        await(() -> assertThat(node.current().flatMap(all -> all.replica(partition))).isPresent());
+        await(
+                () ->
+                        assertThat(
+                                        Internals.of(node)
+                                                .current()
+                                                .flatMap(all -> all.replica(partition)))
+                                .isPresent());
         GroupHandle<Command, Reply> handle =
-                node.current().orElseThrow().replica(partition).orElseThrow();
+                Internals.of(node).current().orElseThrow().replica(partition).orElseThrow();
         GroupContext context = Contexts.of(handle);
         Map<Way, Handler> handlers = new EnumMap<>(Way.class);
         for (Way outbox : Way.OUTBOXES) {

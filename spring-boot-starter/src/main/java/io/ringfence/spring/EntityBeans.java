@@ -3,11 +3,14 @@ package io.ringfence.spring;
 import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.Registration;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.internal.delivery.EntityOutboxes;
+import io.ringfence.internal.table.TableDefinition;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.StartupException;
@@ -94,14 +97,18 @@ record EntityBeans(MachineBeans machines) {
                 "an EntityOutbox",
                 () -> {
                     EntityMachine machine = machine();
-                    return partitions().deliver(machine, adapter.apply(handler.outbox(machine)));
+                    return partitions()
+                            .deliver(machine, adapter.apply(EntityOutboxes.of(handler, machine)));
                 });
     }
 
     /** Registers the {@link StateTable} of that bean, after {@code adapter} has wrapped it. */
-    Registration addTable(String bean, UnaryOperator<StateTable<?>> adapter) {
+    Registration addTable(String bean, UnaryOperator<TableDefinition<?>> adapter) {
         StateTable<?> table = machines.beans().getBean(bean, StateTable.class);
-        return register(bean, "a StateTable", () -> partitions().addTable(adapter.apply(table)));
+        return register(
+                bean,
+                "a StateTable",
+                () -> Internals.of(partitions()).addTable(adapter.apply(Internals.of(table))));
     }
 
     private Registration register(String bean, String type, Supplier<Registration> registering) {

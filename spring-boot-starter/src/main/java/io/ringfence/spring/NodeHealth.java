@@ -6,6 +6,7 @@ import io.ringfence.Readiness;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.internal.status.PartitionsStatus;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.outbox.OutboxStatus;
@@ -49,14 +50,16 @@ record NodeHealth(String status, Map<String, Object> details) {
     private static boolean hasFailed(HostedGroup<?, ?> group) {
         return group.serving() instanceof ServingState.Poisoned
                 || group.partitions()
-                        .flatMap(all -> all.current().flatMap(NodePartitions::failure))
+                        .flatMap(
+                                all -> Internals.of(all).current().flatMap(NodePartitions::failure))
                         .isPresent();
     }
 
     private static CompletableFuture<Map<String, Object>> details(HostedGroup<?, ?> group) {
         Map<String, Object> unknown = Map.of("role", ReplicaRole.UNKNOWN.label());
         CompletableFuture<Map<String, Object>> own =
-                group.current()
+                Internals.of(group)
+                        .current()
                         .map(here -> here.status().thenApply(NodeHealth::details))
                         .orElse(CompletableFuture.completedFuture(unknown))
                         .toCompletableFuture()

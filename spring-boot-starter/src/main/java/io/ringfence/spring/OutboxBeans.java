@@ -4,6 +4,7 @@ import io.ringfence.HostedGroup;
 import io.ringfence.HostedPartitions;
 import io.ringfence.Registration;
 import io.ringfence.api.EventSourced;
+import io.ringfence.internal.table.TableDefinition;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.internal.PositionedTarget;
@@ -53,9 +54,9 @@ final class OutboxBeans implements SmartLifecycle {
     }
 
     /** Without a handler, none of the application's work takes part in the transaction. */
-    private StateTable<?> inSpringTransactions(String bean, StateTable<?> table) {
-        if (!SPRING_JDBC || table.definition().handler().isEmpty()) return table;
-        return table.in(database -> SpringTransactions.of(machines.beans(), bean, database));
+    private TableDefinition<?> inSpringTransactions(String bean, TableDefinition<?> table) {
+        if (!SPRING_JDBC || table.handler().isEmpty()) return table;
+        return table.in(SpringTransactions.of(machines.beans(), bean, table.database()));
     }
 
     @SuppressWarnings("unchecked") // groupOf has matched the types

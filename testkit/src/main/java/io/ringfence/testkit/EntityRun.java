@@ -10,6 +10,7 @@ import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.StoredEntity;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.internal.delivery.EntityOutboxes;
 import io.ringfence.outbox.EntityOutbox;
 import java.time.Duration;
 import java.time.Instant;
@@ -159,7 +160,9 @@ public final class EntityRun {
      * @throws Exception what the handler throws
      */
     public void deliver(EntityOutbox<?> outbox) throws Exception {
-        for (var partition : run.partitions()) partition.deliver(outbox.outbox(machine));
+        for (var partition : run.partitions()) {
+            partition.deliver(EntityOutboxes.of(outbox, machine));
+        }
     }
 
     /** Advances the clock, and fires each timer at its own time. Delivers nothing. */

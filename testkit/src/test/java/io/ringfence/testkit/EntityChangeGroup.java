@@ -16,6 +16,7 @@ import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.GivenState;
@@ -149,7 +150,7 @@ public final class EntityChangeGroup implements AutoCloseable {
 
     /** Without a session, so that the rejection is not retried. */
     private CompletionStage<? extends Outcome<?>> once(Object command) {
-        return host.partitioned(group)
+        return Internals.of(host.partitioned(group))
                 .current()
                 .orElseThrow()
                 .replica(0)

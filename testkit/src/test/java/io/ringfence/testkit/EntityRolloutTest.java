@@ -15,6 +15,7 @@ import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
@@ -49,7 +50,8 @@ class EntityRolloutTest {
 
     private record Node(ReplicaHost<?, ?> host, Group<?, Object, ?> group) {
         GroupHandle<Object, ?> partition() {
-            var replica = host.partitioned(group).current().flatMap(all -> all.replica(0));
+            var replica =
+                    Internals.of(host.partitioned(group)).current().flatMap(all -> all.replica(0));
             return replica.orElseThrow(() -> new AssertionError("the partition has not started"));
         }
 

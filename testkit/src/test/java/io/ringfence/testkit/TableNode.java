@@ -14,6 +14,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
@@ -111,7 +112,8 @@ final class TableNode implements AutoCloseable {
     }
 
     private GroupHandle<Command<Object, Object>, Reply<Object>> partition() {
-        var replica = host.partitioned(keyed).current().flatMap(all -> all.replica(0));
+        var replica =
+                Internals.of(host.partitioned(keyed)).current().flatMap(all -> all.replica(0));
         return replica.orElseThrow(() -> new AssertionError("the partition has not started"));
     }
 

@@ -4,6 +4,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.MigrationStep;
 import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.JsonEvents;
@@ -53,7 +54,7 @@ public final class Kind<S, C, E, R> {
         this.commands = new JsonCommands<>(types.command(), types.reply(), true);
         this.events = new JsonEvents<>(types.event());
         this.wholeEvents = new JsonEvents<>(types.event().whole());
-        this.states = new Revisions<>(name, types, entity.migration().steps(), group);
+        this.states = new Revisions<>(name, types, Internals.of(entity.migration()), group);
         this.group = group;
     }
 
@@ -65,7 +66,8 @@ public final class Kind<S, C, E, R> {
                     "the name of %s must be 1 to 64 of the characters a-z A-Z 0-9 _ -, but is %s"
                             .formatted(entity.getClass().getName(), ValueText.of(name)));
         }
-        List<Type> all = entity.migration().steps().stream().map(MigrationStep::type).toList();
+        List<Type> all =
+                Internals.of(entity.migration()).stream().map(MigrationStep::type).toList();
         List<Type> former = all.subList(0, Math.max(0, all.size() - 1));
         return new Kind<>(
                 entity,

@@ -19,6 +19,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Order;
@@ -299,7 +300,7 @@ class EntityInspectorTest {
     }
 
     private static NodePartitions<?, ?> partitions(int node) {
-        return HOSTS.get(node).partitioned(SHOP).current().orElseThrow();
+        return Internals.of(HOSTS.get(node).partitioned(SHOP)).current().orElseThrow();
     }
 
     @SuppressWarnings("unchecked") // these are the types of the placement table

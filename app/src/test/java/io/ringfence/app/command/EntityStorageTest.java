@@ -12,6 +12,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Stock;
@@ -295,7 +296,11 @@ class EntityStorageTest {
 
     private GroupContext replica() {
         return Contexts.of(
-                host.partitioned(group).current().orElseThrow().replica(0).orElseThrow());
+                Internals.of(host.partitioned(group))
+                        .current()
+                        .orElseThrow()
+                        .replica(0)
+                        .orElseThrow());
     }
 
     private Path directory() {

@@ -25,6 +25,7 @@ import io.ringfence.api.Changes;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.app.command.ErasureShop.Customer;
 import io.ringfence.app.command.support.Exit;
@@ -267,7 +268,7 @@ class ErasureTest {
                     .isIn(Exit.UNKNOWN, Exit.REJECTED);
             for (int node = 0; node < HOSTS.size(); node++) {
                 erasures.add(
-                        shop(node)
+                        Internals.of(shop(node))
                                 .startErasure(Map.of("customer", List.of(keys.get(node))), LIMIT));
             }
             last = shop(1).erase(Map.of("customer", List.of(keys.get(3), "nobody")), LIMIT);

@@ -17,6 +17,7 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.DeliveryPolicy;
@@ -127,7 +128,7 @@ final class LedgerScene implements AutoCloseable {
     }
 
     PartitionsView view(String node) {
-        return hosts.client(node).current().orElseThrow().view();
+        return Internals.of(hosts.client(node)).current().orElseThrow().view();
     }
 
     /** The partition of which that node has no replica. */

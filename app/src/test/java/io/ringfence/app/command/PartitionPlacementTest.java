@@ -14,6 +14,7 @@ import io.ringfence.Readiness;
 import io.ringfence.TestSettings;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
@@ -196,7 +197,7 @@ class PartitionPlacementTest {
     }
 
     private PartitionsView view(String node) {
-        return hosts.client(node).current().orElseThrow().view();
+        return Internals.of(hosts.client(node)).current().orElseThrow().view();
     }
 
     private List<String> leaders() {
@@ -223,7 +224,7 @@ class PartitionPlacementTest {
     }
 
     private void awaitVoters(String... voters) {
-        var table = hosts.host("r1").groups().get(0).current().orElseThrow();
+        var table = Internals.of(hosts.host("r1").groups().get(0)).current().orElseThrow();
         hosts.await(
                 () ->
                         assertThat(done(table.members(TIMEOUT)).voters().keySet())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Ledger;
 import io.ringfence.LedgerHosts;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.partition.PartitionsView;
@@ -282,7 +283,7 @@ class PartitionRecoveryTest {
     }
 
     private PartitionsView view(String node) {
-        return hosts.client(node).current().orElseThrow().view();
+        return Internals.of(hosts.client(node)).current().orElseThrow().view();
     }
 
     private Ledger.Totals totals() {

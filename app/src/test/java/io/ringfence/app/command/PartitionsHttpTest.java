@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.LedgerHosts;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.Chromium;
 import io.ringfence.http.HttpListening;
@@ -70,7 +71,12 @@ class PartitionsHttpTest {
         hosts.awaitArrived("r1", 30);
         hosts.await(
                 () ->
-                        assertThat(hosts.client("r1").current().orElseThrow().view().urls(1))
+                        assertThat(
+                                        Internals.of(hosts.client("r1"))
+                                                .current()
+                                                .orElseThrow()
+                                                .view()
+                                                .urls(1))
                                 .isNotEmpty());
     }
 

@@ -12,6 +12,7 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.entities.Shop.Stock;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterReply;
@@ -81,7 +82,7 @@ class RestoreGroupsTest {
         restore(node, "shop");
 
         Group<?, ?, ?> one = SHOP.withPartitions(1);
-        Group<?, ?, ?> none = new Group<>("ledger", LEDGER.machine(), List.of("r1"));
+        Group<?, ?, ?> none = Group.of("ledger", Groups.machine(LEDGER)).withVoters("r1");
         assertThat(scene.refused(scene.setup("any-order", "r1", DEPOT, one, COUNTER)))
                 .contains("restored with 2 partitions, but it is started with 1")
                 .contains("withPartitions(2)");

@@ -13,6 +13,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
@@ -228,7 +229,11 @@ class StoredTimersTest {
         List<String> keys = IntStream.range(0, CLOCKS).mapToObj("c%03d"::formatted).toList();
         keys.stream().map(key -> wind(key, atMillis, names)).toList().forEach(TestMember::done);
         EntryId marker =
-                done(scene.host("r1").partitioned(group).current().orElseThrow().mark(0, TIMEOUT));
+                done(
+                        Internals.of(scene.host("r1").partitioned(group))
+                                .current()
+                                .orElseThrow()
+                                .mark(0, TIMEOUT));
         scene.await(() -> assertThat(state().snapshot().map(Snapshot::at)).contains(marker));
         return keys.stream().flatMap(key -> names.stream().map(name -> key + "#" + name)).toList();
     }
@@ -243,8 +248,7 @@ class StoredTimersTest {
 
     private GroupContext replica() {
         return Contexts.of(
-                scene.host("r1")
-                        .partitioned(group)
+                Internals.of(scene.host("r1").partitioned(group))
                         .current()
                         .orElseThrow()
                         .replica(0)

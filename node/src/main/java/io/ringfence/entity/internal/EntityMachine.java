@@ -57,7 +57,11 @@ public final class EntityMachine
 
     /** Throws {@link IllegalArgumentException} if the kinds cannot share a group. */
     public static EntityMachine of(List<? extends Entity<?, ?, ?, ?>> kinds) {
-        return new EntityMachine(Kinds.of(kinds), () -> true, Map.of(), false);
+        return of(Kinds.of(kinds));
+    }
+
+    public static EntityMachine of(Kinds kinds) {
+        return new EntityMachine(kinds, () -> true, Map.of(), false);
     }
 
     /** Empty unless the state machine is that of a group of entities. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.internal.LocalGroupHandle;
 import io.ringfence.internal.calls.PartitionCalls.Answer;
 import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.inspect.Listing;
@@ -68,7 +69,7 @@ public record PartitionsInspector(
         public CompletionStage<ObjectNode> serve(RunningReplica<?, ?> replica) {
             Listing listing = new Listing(kind, name, Objects.toString(start, ""));
             OptionalLong position = from == null ? OptionalLong.empty() : OptionalLong.of(from);
-            return replica.handle()
+            return LocalGroupHandle.of(replica.handle())
                     .inspector()
                     .orElseThrow(() -> new IllegalStateException(Inspector.OFF))
                     .read(listing, new Page(search, position, limit, partitions))

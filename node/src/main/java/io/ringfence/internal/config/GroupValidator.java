@@ -23,7 +23,7 @@ public final class GroupValidator {
             Group<?, ?, ?> group, Roster roster, ReplicaId replica, Config config) {
         GroupValidator validator = new GroupValidator(group, replica);
         validator.voter(roster);
-        validator.machine(group.machine());
+        validator.machine(Groups.machine(group));
         validator.journal(config);
     }
 

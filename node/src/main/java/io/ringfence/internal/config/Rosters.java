@@ -45,6 +45,6 @@ public final class Rosters {
      */
     public static Roster of(Group<?, ?, ?> group, ReplicaId replica, Config config) {
         boolean founds = group.voters().contains(replica.name()) && !isReader(config);
-        return founds || !mayJoin(config) ? group.roster() : Roster.joining(group.name());
+        return founds || !mayJoin(config) ? Groups.roster(group) : Roster.joining(group.name());
     }
 }

@@ -5,6 +5,7 @@ import io.ringfence.Group;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.TypeCheck;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.List;
@@ -36,10 +37,10 @@ public final class TypeProblems {
     }
 
     public static void log(Group<?, ?, ?> group) {
-        for (String problem : of(group.machine())) {
+        for (String problem : of(Groups.machine(group))) {
             LOG.error("the group {} has values that cannot be stored: {}", group.name(), problem);
         }
-        List<String> unchecked = MachineFormats.types(group.machine()).withoutShape();
+        List<String> unchecked = MachineFormats.types(Groups.machine(group)).withoutShape();
         if (unchecked.isEmpty()) return;
         LOG.warn(
                 "the group {} has types without a shape: {}. A release that changes their JSON is"
@@ -75,7 +76,10 @@ public final class TypeProblems {
         Optional<String> reason =
                 groups.stream()
                         .filter(group -> group.voters().size() == 1)
-                        .flatMap(group -> rejectionReason(group.name(), group.machine()).stream())
+                        .flatMap(
+                                group ->
+                                        rejectionReason(group.name(), Groups.machine(group))
+                                                .stream())
                         .findFirst();
         if (reason.isPresent() && groups.stream().allMatch(g -> isEmpty(g.name(), stored))) {
             throw new IllegalArgumentException(reason.get());

@@ -3,6 +3,7 @@ package io.ringfence.internal.runtime;
 import com.typesafe.config.Config;
 import io.ringfence.Group;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.partition.StartCheck;
 import io.ringfence.internal.partition.StoredPartitions;
@@ -46,7 +47,7 @@ public record StoredGroups(List<Group<?, ?, ?>> groups, Path directory, Config s
     public void check(Database database, Ownership ownership) {
         try {
             for (Group<?, ?, ?> group : groups) {
-                if (EventSourcedMachine.isPartitioned(group.machine())) {
+                if (EventSourcedMachine.isPartitioned(Groups.machine(group))) {
                     checkPartitions(group, database, ownership);
                 }
             }

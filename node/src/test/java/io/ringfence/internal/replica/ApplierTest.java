@@ -14,6 +14,7 @@ import io.ringfence.TestNode;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -128,7 +129,7 @@ class ApplierTest {
         EntryId fence = EntryId.of(1, 1);
         Applier<?, ?, ?> deciding =
                 new Applier<>(
-                        Machines.of(Group.of("stock", new Tally()).machine(), 1_000),
+                        Machines.of(Groups.machine(Group.of("stock", new Tally())), 1_000),
                         chunks,
                         replica.getRef(),
                         GroupMetrics.none().replica(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.Disk;
 import io.ringfence.ReplayRecorder;
 import io.ringfence.api.StateMachine;
+import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.state.SnapshotWork;
 import io.ringfence.internal.state.StateStorage;
 import io.ringfence.persistence.ChunkNames;
@@ -53,7 +54,7 @@ class ReleasedReplayTest {
         assertThat(replica.log().format()).isEqualTo(format);
         assertThat(replica.log().steadyMillis()).isEqualTo(replica.log().stampMillis());
         assertThat(snapshots).hasSize(3);
-        replayAll(ReplayRecorder.GROUPS.get(format).machine());
+        replayAll(Groups.machine(ReplayRecorder.GROUPS.get(format)));
     }
 
     private <S, C, R> void replayAll(StateMachine<S, C, R> stateMachine) {

@@ -5,6 +5,7 @@ import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.Kind;
+import io.ringfence.internal.config.Groups;
 import java.util.Optional;
 
 /** What a release writes to a table of states, without a database. */
@@ -27,6 +28,6 @@ public final class Rows {
     }
 
     private static ReleaseTypes types(Entity<?, ?, ?, ?> kind) {
-        return MachineFormats.types(Group.of("rows", kind).machine());
+        return MachineFormats.types(Groups.machine(Group.of("rows", kind)));
     }
 }

@@ -10,6 +10,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.benchmarks.load.RandomValues;
 import io.ringfence.benchmarks.load.Site;
 import io.ringfence.entity.EntityClient;
@@ -112,7 +113,11 @@ public final class EntitiesHost {
     private Object respond(String[] words) throws InterruptedException {
         return switch (words[0]) {
             case "ready" -> host.readiness().toCompletableFuture().join().ready();
-            case "leaders" -> partitions.current().flatMap(all -> all.view().leader(0)).orElse("-");
+            case "leaders" ->
+                    Internals.of(partitions)
+                            .current()
+                            .flatMap(all -> all.view().leader(0))
+                            .orElse("-");
             case "replica" -> replica();
             case "snapshot" ->
                     partitions
@@ -151,7 +156,7 @@ public final class EntitiesHost {
     }
 
     private Optional<ReplicaStatus> status() {
-        return partitions
+        return Internals.of(partitions)
                 .current()
                 .flatMap(all -> all.replica(0))
                 .map(handle -> handle.status().toCompletableFuture().join());

@@ -8,6 +8,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.benchmarks.load.Directories;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
@@ -117,7 +118,7 @@ public final class OutboxCalls implements EventSourced<Integer, Integer, Integer
     }
 
     private static boolean hasEvents(HostedGroup<?, ?> group) {
-        return group
+        return Internals.of(group)
                 .current()
                 .orElseThrow()
                 .outboxes(TIMEOUT)

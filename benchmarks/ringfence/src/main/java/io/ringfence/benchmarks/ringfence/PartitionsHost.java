@@ -8,6 +8,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Partitioned;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.benchmarks.load.ClosedLoop;
 import io.ringfence.benchmarks.ringfence.EventMap.Command;
@@ -135,7 +136,7 @@ public final class PartitionsHost {
                             .orElse("-");
             return String.join(" ", Collections.nCopies(PARTITIONS, leader));
         }
-        var view = host.partitioned(group).current().orElseThrow().view();
+        var view = Internals.of(host.partitioned(group)).current().orElseThrow().view();
         return view.partitions()
                 .mapToObj(p -> view.leader(p).orElse("-"))
                 .collect(Collectors.joining(" "));

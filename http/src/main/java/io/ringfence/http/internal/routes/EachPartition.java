@@ -2,6 +2,7 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.http.internal.message.Json;
@@ -36,7 +37,8 @@ record EachPartition(String group, HostedPartitions<?, ?> hosted) {
     }
 
     PartitionCalls calls() {
-        return hosted.calls()
+        return Internals.of(hosted)
+                .calls()
                 .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")));
     }
 

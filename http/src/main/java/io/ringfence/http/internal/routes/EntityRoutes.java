@@ -3,6 +3,7 @@ package io.ringfence.http.internal.routes;
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.DaemonThreads;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.entity.internal.EntityQuery.Scan.Form;
 import io.ringfence.entity.internal.EntityReply;
@@ -77,7 +78,7 @@ public final class EntityRoutes {
     }
 
     public void addTo(Routes routes) {
-        if (hosted.kindNames().isEmpty()) return;
+        if (Internals.of(hosted).kindNames().isEmpty()) return;
         routes.on("GET", "/v1/entities", Access.INSPECT, request -> kinds())
                 .on("GET", KIND, Access.EXPORT, this::export)
                 .on("POST", KIND, Access.ADMIN, this::importLines)
@@ -87,11 +88,14 @@ public final class EntityRoutes {
 
     private CompletionStage<Response> kinds() {
         Map<String, Integer> revisions = new TreeMap<>();
-        hosted.kindNames().forEach(name -> revisions.put(name, kind(name).states().last()));
+        Internals.of(hosted)
+                .kindNames()
+                .forEach(name -> revisions.put(name, kind(name).states().last()));
         return CompletableFuture.completedFuture(
                 Json.response(
                         200,
-                        JsonObject.with("kinds", hosted.kindNames()).and("revisions", revisions)));
+                        JsonObject.with("kinds", Internals.of(hosted).kindNames())
+                                .and("revisions", revisions)));
     }
 
     /**
@@ -107,12 +111,14 @@ public final class EntityRoutes {
     }
 
     private Kind<?, ?, ?, ?> kind(String name) {
-        return hosted.kind(name)
+        return Internals.of(hosted)
+                .kind(name)
                 .orElseThrow(
                         () ->
                                 Refusal.badRequest(
                                         "the kind must be one of "
-                                                + String.join(", ", hosted.kindNames())));
+                                                + String.join(
+                                                        ", ", Internals.of(hosted).kindNames())));
     }
 
     private static boolean flag(Request request, String name) {
@@ -211,8 +217,9 @@ public final class EntityRoutes {
 
     /** The bytes of its entries limit the rate of an import, so they have no unread metadata. */
     private boolean showsEntries() {
-        return hosted.tables().stream().anyMatch(table -> table.history().isPresent())
-                || hosted.current()
+        return Internals.of(hosted).tables().stream().anyMatch(table -> table.history().isPresent())
+                || Internals.of(hosted)
+                        .current()
                         .map(node -> node.host().table().shared().groupSettings().inspector())
                         .orElse(true);
     }

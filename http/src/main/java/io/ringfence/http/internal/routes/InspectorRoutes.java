@@ -2,6 +2,7 @@ package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.HostedPartitions;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
@@ -14,6 +15,7 @@ import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
+import io.ringfence.internal.LocalGroupHandle;
 import io.ringfence.internal.calls.EntitiesInspector;
 import io.ringfence.internal.calls.PartitionsInspector;
 import io.ringfence.internal.inspect.Inspector;
@@ -70,7 +72,7 @@ public final class InspectorRoutes {
             OperatedGroup<?, ?> table,
             HostedPartitions<?, ?> hosted) {
         this.group = table;
-        this.kinds = hosted.kindNames();
+        this.kinds = Internals.of(hosted).kindNames();
         EachPartition each = new EachPartition(name, hosted);
         this.source = (own, listing, request) -> readAll(each, listing, request, settings);
         this.history = (own, listing, request) -> readHistory(hosted, listing, request, settings);
@@ -86,7 +88,8 @@ public final class InspectorRoutes {
                 "this node has no history of the kind "
                         + kind
                         + ": give it a StateTable with withHistory";
-        return hosted.timeline(kind)
+        return Internals.of(hosted)
+                .timeline(kind)
                 .orElseThrow(() -> new Refusal(Problem.rejected(404, none)))
                 .read(listing.name(), page(request, listing), Requests.timeout(request, settings));
     }
@@ -106,7 +109,7 @@ public final class InspectorRoutes {
             case ENTITIES -> entities.keys(listing, first);
             case ENTITY -> {
                 Optional<Timeline> timeline =
-                        each.hosted().timeline(EntityIds.kind(listing.name()));
+                        Internals.of(each.hosted()).timeline(EntityIds.kind(listing.name()));
                 String table = timeline.map(Timeline::source).orElse(null);
                 yield entities.entity(listing, page(request, listing))
                         .thenApply(entity -> entity.put("history", table));
@@ -160,7 +163,7 @@ public final class InspectorRoutes {
     private CompletionStage<Response> inspect(
             Request request, Kind kind, String outbox, Source from) {
         Inspector own =
-                group.handle()
+                LocalGroupHandle.of(group.handle())
                         .inspector()
                         .orElseThrow(() -> new Refusal(Problem.rejected(404, Inspector.OFF)));
         String name =

@@ -3,6 +3,7 @@ package io.ringfence.http.internal.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
@@ -72,11 +73,13 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     private int partitionOf(String key) {
         String[] parts = key.split("/", 2);
         boolean namesEntity =
-                parts.length == 2 && hosted.kindNames().contains(parts[0]) && !parts[1].isEmpty();
+                parts.length == 2
+                        && Internals.of(hosted).kindNames().contains(parts[0])
+                        && !parts[1].isEmpty();
         if (hasEntities() && !namesEntity) {
             throw Refusal.badRequest(
                     "this group has entities: pass KIND/KEY, where KIND is one of "
-                            + String.join(", ", hosted.kindNames()));
+                            + String.join(", ", Internals.of(hosted).kindNames()));
         }
         return Partition.of(key, hosted.count());
     }
@@ -171,7 +174,7 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     }
 
     private boolean hasEntities() {
-        return !hosted.kindNames().isEmpty();
+        return !Internals.of(hosted).kindNames().isEmpty();
     }
 
     /** Earlier releases would ignore a freeze, but run no entities. */

@@ -2,6 +2,7 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedPartitions;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Problem;
@@ -46,7 +47,8 @@ public final class PartitionSite implements Site {
     @Override
     public Optional<Found> at(String path) {
         if (routes == null) routes = assembling.apply(operated(hosted));
-        Optional<NodePartitions<?, ?>> node = hosted.current().map(current -> current);
+        Optional<NodePartitions<?, ?>> node =
+                Internals.of(hosted).current().map(current -> current);
         List<String> others =
                 node.filter(current -> current.replica(partition).isEmpty())
                         .map(current -> current.view().urls(partition))
@@ -83,7 +85,7 @@ public final class PartitionSite implements Site {
         return new CurrentGroup<>(false) {
             @Override
             public Optional<GroupHandle<C, R>> up() {
-                return all.current().flatMap(current -> current.replica(partition));
+                return Internals.of(all).current().flatMap(current -> current.replica(partition));
             }
 
             @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
@@ -52,7 +53,7 @@ public record PartitionTransferRoutes(HttpSettings settings, HostedGroup<?, ?> g
         }
         PartitionCalls calls =
                 group.partitions()
-                        .flatMap(all -> all.calls())
+                        .flatMap(all -> Internals.of(all).calls())
                         .filter(all -> !all.partitions().view().table().rows().isEmpty())
                         .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")));
         PartitionsView view = calls.partitions().view();
@@ -77,7 +78,7 @@ public record PartitionTransferRoutes(HttpSettings settings, HostedGroup<?, ?> g
 
     /** The status names the table's leader, so that follows if the node has a vote. */
     private CompletionStage<Long> transferTable(String to, Duration within) {
-        Optional<? extends GroupHandle<?, ?>> table = group.current();
+        Optional<? extends GroupHandle<?, ?>> table = Internals.of(group).current();
         if (table.isEmpty() || !(group.serving() instanceof ServingState.Serving now)) {
             return CompletableFuture.completedFuture(0L);
         }

@@ -3,6 +3,7 @@ package io.ringfence.http.internal.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
@@ -41,13 +42,13 @@ record PurgeRoute(HttpSettings settings, HostedPartitions<?, ?> hosted) {
 
     void addTo(Routes routes) {
         routes.on("POST", "/v1/purge", Access.ADMIN, this::purge);
-        if (!hosted.kindNames().isEmpty()) {
+        if (!Internals.of(hosted).kindNames().isEmpty()) {
             routes.on("POST", "/v1/erase", Access.ADMIN, this::erase);
         }
     }
 
     private CompletionStage<Response> purge(Request request) {
-        Purge purge = hosted.startPurge(within(request));
+        Purge purge = Internals.of(hosted).startPurge(within(request));
         return CompletableFuture.completedFuture(lines(purge, PurgeRoute::purged));
     }
 
@@ -63,7 +64,7 @@ record PurgeRoute(HttpSettings settings, HostedPartitions<?, ?> hosted) {
     }
 
     private Response erase(Request request, Map<String, List<String>> keys, Duration within) {
-        Purge erasure = Refusal.validated(() -> hosted.startErasure(keys, within));
+        Purge erasure = Refusal.validated(() -> Internals.of(hosted).startErasure(keys, within));
         for (var kind : keys.entrySet()) {
             request.caller()
                     .audit(

@@ -2,6 +2,7 @@ package io.ringfence.http.internal.server;
 
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.ServingLog;
 import io.ringfence.http.internal.message.Problem;
@@ -32,7 +33,7 @@ public abstract class CurrentGroup<C, R> implements OperatedGroup<C, R> {
                 new CurrentGroup<>(rejectsWhileJoining) {
                     @Override
                     public Optional<GroupHandle<C, R>> up() {
-                        return group.current();
+                        return Internals.of(group).current();
                     }
 
                     @Override

@@ -3,6 +3,7 @@ package io.ringfence.http.internal.status;
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
 import io.ringfence.Readiness;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
@@ -36,7 +37,7 @@ public final class NodeReadinessRoutes {
     private static CompletionStage<Response> serving(HostedGroup<?, ?> group) {
         boolean serves =
                 group.partitions()
-                        .flatMap(all -> all.current())
+                        .flatMap(all -> Internals.of(all).current())
                         .filter(all -> all.serves())
                         .isPresent();
         return serves

@@ -5,6 +5,7 @@ import io.ringfence.GroupHandle;
 import io.ringfence.HostedPartitions;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.status.GroupHealth.State;
 import io.ringfence.internal.context.ReplicaIdentity.Stranger;
@@ -43,7 +44,8 @@ public record PartitionsStatus(
 
     /** Asks all replicas. Fails while the node has no actor system. */
     public static CompletionStage<PartitionsStatus> of(HostedPartitions<?, ?> hosted) {
-        return hosted.current()
+        return Internals.of(hosted)
+                .current()
                 .map(PartitionsStatus::of)
                 .orElseGet(
                         () ->

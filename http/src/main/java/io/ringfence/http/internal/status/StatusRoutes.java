@@ -4,6 +4,7 @@ import io.ringfence.GroupHandle;
 import io.ringfence.HostedPartitions;
 import io.ringfence.Readiness;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
@@ -11,6 +12,7 @@ import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Routes;
+import io.ringfence.internal.LocalGroupHandle;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.protocol.ServingState;
@@ -58,12 +60,14 @@ public record StatusRoutes(
 
     private Response own(ReplicaStatus status, JsonObject ofPartitions) {
         Map<String, Object> body = StatusJson.of(status);
-        body.put("failoverBound", StatusJson.of(group.handle().failoverBound()));
+        body.put(
+                "failoverBound",
+                StatusJson.of(LocalGroupHandle.of(group.handle()).failoverBound()));
         body.put("history", StatusJson.history(group.history(), System.nanoTime()));
-        body.put("inspector", group.handle().inspector().isPresent());
+        body.put("inspector", LocalGroupHandle.of(group.handle()).inspector().isPresent());
         if (names.size() > 1) body.put("groups", names);
         partitions
-                .map(HostedPartitions::kindNames)
+                .map(all -> Internals.of(all).kindNames())
                 .filter(kinds -> !kinds.isEmpty())
                 .ifPresent(kinds -> body.put("kinds", kinds));
         body.putAll(ofPartitions);
@@ -107,7 +111,8 @@ public record StatusRoutes(
         }
         return answer(
                 partitions
-                        .flatMap(all -> all.current().flatMap(NodePartitions::failure))
+                        .flatMap(
+                                all -> Internals.of(all).current().flatMap(NodePartitions::failure))
                         .map(cause -> Problem.rejected(503, "failed: " + cause).response())
                         .orElseGet(() -> Json.response(200, Map.of("alive", true))));
     }

@@ -1,15 +1,12 @@
-package io.ringfence.outbox;
+package io.ringfence.outbox.internal;
 
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
 import io.ringfence.fence.internal.SearchPath;
 import io.ringfence.fence.internal.SearchPath.Owner;
 import io.ringfence.fence.internal.SqlTimeouts;
-import io.ringfence.outbox.internal.HandlerTransaction;
-import io.ringfence.outbox.internal.PoolShare;
-import io.ringfence.outbox.internal.Position;
-import io.ringfence.outbox.internal.PositionedTarget;
-import io.ringfence.outbox.internal.Transactions;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.EventId;
 import java.sql.Connection;
@@ -34,7 +31,7 @@ import javax.sql.DataSource;
  * earlier builds share it. That row has the two halves of the owner as {@code epoch} and {@code
  * idx}. In a table outside the default schema, a third row names that schema.
  */
-final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Published<E>> {
+public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Published<E>> {
     private static final String TABLE = "ringfence_outbox_position";
     private static final String COLUMNS =
             "epoch BIGINT NOT NULL, idx BIGINT NOT NULL, position INT NOT NULL, time_millis BIGINT"
@@ -64,7 +61,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
     /** The qualified name of the table that has a row, if its last transaction has succeeded. */
     private final Map<String, String> prepared = new ConcurrentHashMap<>();
 
-    SqlTarget(String outbox, DataSource target, Outbox.SqlBatchHandler<E> handler) {
+    public SqlTarget(String outbox, DataSource target, Outbox.SqlBatchHandler<E> handler) {
         this(outbox, target, handler, Optional.empty());
     }
 
@@ -154,11 +151,11 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         }
     }
 
-    Outbox.SqlBatchHandler<E> handler() {
+    public Outbox.SqlBatchHandler<E> handler() {
         return handler;
     }
 
-    <F> SqlTarget<F> with(Outbox.SqlBatchHandler<F> other) {
+    public <F> SqlTarget<F> with(Outbox.SqlBatchHandler<F> other) {
         return new SqlTarget<>(outbox, target, other, transactions);
     }
 
