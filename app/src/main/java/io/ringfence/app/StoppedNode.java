@@ -135,32 +135,11 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Creates the directory and the schema, as a node does at its first start.
+     * Creates the directory and the schema, as a node does at its first start. The directory may hold replicas of other groups.
      *
      * @param external empty for the embedded database
      * @param file the operator's settings
-     * @throws StartupException when the replica already has data
-     */
-    public static StoppedNode create(
-            GroupReplica id, Path path, Optional<Database> external, Config file)
-            throws InterruptedException {
-        if (external.isEmpty() && Files.exists(path.resolve("postgres"))) {
-            throw new StartupException(path + " has data already: name a new directory");
-        }
-        return extend(id, path, external, file);
-    }
-
-    /** Like {@link #create}, but the directory may hold replicas of other groups. */
-    public static StoppedNode extend(
-            GroupReplica id, Path path, Optional<Database> external, Config file)
-            throws InterruptedException {
-        return extend(id, path, external, file, node -> node.requireRoom(id.group()));
-    }
-
-    /**
-     * Like {@link #extend(GroupReplica, Path, Optional, Config)}, with any data of the replica.
-     *
-     * @param check throws if that data is in the way, before the directory records the database
+     * @param check throws if data of the replica is in the way, before the directory records the database
      */
     public static StoppedNode extend(
             GroupReplica id,
@@ -551,21 +530,6 @@ public final class StoppedNode implements AutoCloseable {
     /** The state of the replica that the operator named. */
     public ReplicaState state() {
         return state(id.group());
-    }
-
-    /** Like {@link #flaw(String)}, for the replica that the operator named. */
-    public Optional<String> flaw() {
-        return flaw(id.group());
-    }
-
-    /** Like {@link #foundAnew(String, boolean)}, for the replica that the operator named. */
-    public void foundAnew(boolean quarantined) {
-        foundAnew(id.group(), quarantined);
-    }
-
-    /** Like {@link #restore}, without progress. */
-    public void restorePartition(BackupHeader saved, DataInputStream in) throws IOException {
-        restore(saved, in, bytes -> {});
     }
 
     @Override

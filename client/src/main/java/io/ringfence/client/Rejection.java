@@ -24,12 +24,7 @@ public sealed interface Rejection {
      *     after the given time. True if the group has no room for the write: a retry succeeds only
      *     after keys were deleted or memory was added, as the reason explains
      */
-    record Overloaded(String reason, Duration retryAfter, boolean full) implements Rejection {
-        /** Too many requests are pending, or too many sessions are open. */
-        public Overloaded(String reason, Duration retryAfter) {
-            this(reason, retryAfter, false);
-        }
-    }
+    record Overloaded(String reason, Duration retryAfter, boolean full) implements Rejection {}
 
     /**
      * The key does not have the expected version. The current version is empty if the key does not

@@ -60,7 +60,7 @@ record Response(HttpResponse http) {
     /** The client has rejected the request without sending it. */
     private static Rejection ownRejection(Result result) {
         return result.kind() == Result.Kind.OVERLOADED
-                ? new Rejection.Overloaded(result.reason(), SESSION_RETRY)
+                ? new Rejection.Overloaded(result.reason(), SESSION_RETRY, false)
                 : new Rejection.BadRequest(result.reason());
     }
 
@@ -86,7 +86,7 @@ record Response(HttpResponse http) {
                             : new Rejection.SessionExpired(reason);
             case 412 -> new Rejection.ConditionFailed(reason, version(problem));
             case 413 -> new Rejection.TooLarge(reason);
-            case 429 -> new Rejection.Overloaded(reason, millis(problem, "retryAfterMillis"));
+            case 429 -> new Rejection.Overloaded(reason, millis(problem, "retryAfterMillis"), false);
             case 507 -> new Rejection.Overloaded(reason, FULL_RETRY, true);
             default -> new Rejection.BadRequest(reason);
         };

@@ -4,5 +4,8 @@
  *
  * <p>Methods block until they have an outcome, or until the client's timeout. Call them from
  * several threads to have several requests in flight.
+ *
+ * <p>A later release may add fields to the records that report a result or a rejection, so their
+ * constructors are not API.
  */
 package io.ringfence.client;

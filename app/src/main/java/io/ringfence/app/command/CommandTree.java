@@ -81,7 +81,6 @@ final class CommandTree {
                     Map.entry("entity delete", EntityCommands.Delete.class),
                     Map.entry("erase", EraseCommand.class),
                     Map.entry("new-epoch", GroupCommands.NewEpoch.class),
-                    Map.entry("promote", GroupCommands.Promote.class),
                     Map.entry("step-down", GroupCommands.StepDown.class),
                     Map.entry("transfer", GroupCommands.Transfer.class),
                     Map.entry("members", MemberCommands.Members.class),
@@ -117,7 +116,7 @@ final class CommandTree {
                     Map.entry("version", HelpCommands.Version.class));
 
     private static final Map<String, String> ALIASES =
-            Map.of("del", "delete", "found-anew", "recover-group");
+            Map.of("del", "delete");
 
     /** Commands that describe all other commands, and so need the complete tree. */
     private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "help");

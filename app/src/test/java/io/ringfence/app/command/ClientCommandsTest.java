@@ -244,13 +244,13 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     @Test
-    @DisplayName("F16 promote prints the leader and its epoch")
-    void promotePrintsTheLeader() throws IOException {
+    @DisplayName("F16 new-epoch prints the leader and its epoch")
+    void newEpochPrintsTheLeader() throws IOException {
         assertThat(run("new-epoch", "--json")).isZero();
         JsonNode promoted = json();
         long first = promoted.path("epoch").asLong();
         assertThat(promoted.path("leader").asText()).isEqualTo("r1");
-        assertThat(run("promote")).isZero();
+        assertThat(run("new-epoch")).isZero();
         assertThat(terminal.out()).isEqualTo("r1 leads in epoch " + (first + 1) + "\n");
     }
 

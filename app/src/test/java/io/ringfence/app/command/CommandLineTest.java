@@ -63,10 +63,10 @@ class CommandLineTest {
                     journal inspect                  | give --data-dir or --jdbc-url
                     journal inspect --data-dir d --jdbc-url u | exclude each other
                     journal inspect --jdbc-url u     | --jdbc-url needs --jdbc-user
-                    found-anew --replica r1          | Missing required option: '--data-dir=DIR'
-                    found-anew --replica r/1 --data-dir d | a replica id must be 1 to 64
-                    found-anew --replica r1 --data-dir d --jdbc-url x --jdbc-user u | 'x' is no
-                    found-anew --replica r1 --data-dir d --jdbc-url x | --jdbc-url needs --jdbc-user
+                    recover-group --replica r1       | Missing required option: '--data-dir=DIR'
+                    recover-group --replica r/1 --data-dir d | a replica id must be 1 to 64
+                    recover-group --replica r1 --data-dir d --jdbc-url x --jdbc-user u | 'x' is no
+                    recover-group --replica r1 --data-dir d --jdbc-url x | --jdbc-url needs --jdbc-user
                     demo --nodes 0                   | a demo has from 1 to 9 nodes, but was 0
                     demo --nodes three               | '--nodes': 'three' is not an int
                     demo --http-port 65534           | there are no 3 ports from 65534 on
@@ -157,7 +157,7 @@ class CommandLineTest {
     @Test
     void recoveryRejectsAMissingDataDirectory(@TempDir Path dir) {
         Path nowhere = dir.resolve("nowhere");
-        assertThat(run("found-anew --yes --replica r1 --data-dir " + nowhere)).isEqualTo(1);
+        assertThat(run("recover-group --yes --replica r1 --data-dir " + nowhere)).isEqualTo(1);
         assertThat(terminal.err())
                 .isEqualTo(
                         "ringfence: "

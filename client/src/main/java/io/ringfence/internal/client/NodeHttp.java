@@ -25,7 +25,7 @@ public final class NodeHttp implements AutoCloseable {
     private static final Pattern NODE_JSON =
             Pattern.compile("^\\{.*\"(outcome|epoch|outstandingMax|expiresInMillis)\":");
 
-    /** The statuses with which an earlier release or a proxy rejects a method override. */
+    /** The statuses with which a proxy rejects a method override. */
     private static final Set<Integer> NO_OVERRIDE = Set.of(400, 403, 405);
 
     private static final HttpRequest PING = HttpRequest.get("/health/alive");
@@ -166,7 +166,7 @@ public final class NodeHttp implements AutoCloseable {
         throw new ForeignResponse(node, response);
     }
 
-    /** Earlier releases lack the header, and some proxies drop it, so other signs count too. */
+    /** Some proxies drop the header, so other signs count too. */
     private static boolean isFromNode(HttpResponse response) {
         if (response.header(API).or(() -> response.header("Ringfence-Index")).isPresent()) {
             return true;

@@ -140,7 +140,7 @@ class FoundAnewIT {
     }
 
     private static Output foundAnew(TestCluster cluster, Node node, String... options) {
-        List<String> words = new ArrayList<>(List.of("found-anew"));
+        List<String> words = new ArrayList<>(List.of("recover-group"));
         words.addAll(List.of("--data-dir", node.dataDirectory().toString()));
         words.addAll(List.of(options));
         if (!words.contains("--replica")) words.addAll(List.of("--replica", node.replica()));

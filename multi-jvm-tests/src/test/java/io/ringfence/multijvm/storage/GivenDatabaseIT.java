@@ -87,7 +87,7 @@ class GivenDatabaseIT {
     }
 
     private static NodeProcess foundAnew(TestCluster cluster, Path directory, String name) {
-        List<String> words = new ArrayList<>(List.of("found-anew", "--yes", "--replica", "r1"));
+        List<String> words = new ArrayList<>(List.of("recover-group", "--yes", "--replica", "r1"));
         words.addAll(List.of("--data-dir", directory.toString()));
         words.addAll(Login.to(cluster.node("r1")).options());
         List<String> jvm = new ArrayList<>(SharedClasses.options());

@@ -175,7 +175,7 @@ public final class GroupCommands {
         public Integer call() {
             JsonNode active =
                     Json.of(client().sendRepeatable(client().request("/v1/activate").as("POST")));
-            String release = active.path("summary").asText("the release that all nodes run");
+            String release = active.path("summary").asText();
             if (active.path("rolledBack").asBoolean()) {
                 release += ". This node runs an earlier release, which is not activated again";
             }
@@ -244,19 +244,12 @@ public final class GroupCommands {
     @Command(
             name = "new-epoch",
             description = "Makes the leader start a new epoch on the same node.")
-    public static class NewEpoch extends Leadership {
+    public static final class NewEpoch extends Leadership {
         @Override
         public Integer call() {
-            // The route that nodes of every version have.
-            return move(client().request("/v1/leader/promote").as("POST"));
+            return move(client().request("/v1/leader/new-epoch").as("POST"));
         }
     }
-
-    /** Not an alias, because a command's settings are looked up by its name. */
-    @Command(
-            name = "promote",
-            description = "Deprecated name of new-epoch. To move the leader, use transfer.")
-    public static final class Promote extends NewEpoch {}
 
     @Command(
             name = "step-down",

@@ -71,13 +71,8 @@ public final class OutboxCommands {
         return lines;
     }
 
-    /** An earlier build reports only the entry of the next event. */
     private static String next(JsonNode outbox) {
-        JsonNode position = outbox.path("oldestPosition");
-        return outbox.at("/oldest/epoch").asLong()
-                + "/"
-                + outbox.at("/oldest/index").asLong()
-                + (position.isNumber() ? "." + position.asInt() : "");
+        return "%d/%d.%d".formatted(outbox.at("/oldest/epoch").asLong(), outbox.at("/oldest/index").asLong(), outbox.path("oldestPosition").asInt());
     }
 
     /** A command for the outboxes of a group, which covers all its partitions or one. */

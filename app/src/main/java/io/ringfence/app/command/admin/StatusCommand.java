@@ -137,7 +137,7 @@ public final class StatusCommand extends ClientCommand {
                         heap.path("fullBytes").asLong() / MIB));
     }
 
-    /** Empty without a leader, and if the node or the leader runs an earlier build. */
+    /** Empty without a leader. */
     private static List<String> clocks(JsonNode clock) {
         if (!clock.isObject()) return List.of();
         StringJoiner differences = new StringJoiner(", ");

@@ -33,7 +33,7 @@ public final class EntityCalls {
         this.command = command;
     }
 
-    /** False also for a node of an earlier release, and for a proxy that hides the route. */
+    /** False also for a proxy that hides the route. */
     public static boolean hasEntities(NodeCalls client) {
         JsonNode body = kinds(client);
         // The request that follows names the right that it needs.
@@ -66,8 +66,7 @@ public final class EntityCalls {
     public static CommandFailure noEntities() {
         return new CommandFailure(
                 Exit.REJECTED,
-                "the group at this URL has no entities, or its node runs an earlier release of"
-                        + " Ringfence: add /groups/NAME to --url, or upgrade the node");
+                "the group at this URL has no entities: add /groups/NAME to --url");
     }
 
     static HttpRequest request(String kind) {

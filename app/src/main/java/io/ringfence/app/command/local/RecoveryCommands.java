@@ -79,7 +79,6 @@ public final class RecoveryCommands {
 
     @Command(
             name = "recover-group",
-            aliases = "found-anew",
             description = {
                 "Recovers a group that lost a majority of its disks, from the log of "
                         + "this stopped replica. The group gets a new id.",

@@ -79,12 +79,7 @@ public final class ClientOptions {
     }
 
     Optional<Token> token() {
-        return token(token, tokenFile).or(() -> token(null, secret(Secrets::token).orElse(null)));
-    }
-
-    /** Like {@link #token(String, Path, int)}, where an invalid token is a usage error. */
-    public static Optional<Token> token(String text, Path file) {
-        return token(text, file, Exit.USAGE);
+        return token(token, tokenFile, Exit.USAGE).or(() -> token(null, secret(Secrets::token).orElse(null), Exit.USAGE));
     }
 
     /** These options as settings for the Java client. */

@@ -35,11 +35,6 @@ public final class LoadedSettings {
         this.options = file.map(this::options);
     }
 
-    /** Like {@link #of(Optional, int)}, where an unreadable file is a usage error. */
-    public static LoadedSettings of(Optional<File> path) {
-        return of(path, Exit.USAGE);
-    }
-
     /**
      * Loads the operator's file, if any.
      *

@@ -155,31 +155,6 @@ public final class NodeCalls {
         }
     }
 
-    /**
-     * Returns a response of any status.
-     *
-     * @deprecated use {@link #outcomeOf}
-     */
-    @Deprecated
-    public HttpResponse exchange(HttpRequest request) throws IOException {
-        Result result = outcomeOf(request);
-        return result.response()
-                .orElseThrow(() -> result.failure().orElse(new IOException(result.reason())));
-    }
-
-    /**
-     * Returns a successful response unchanged, and otherwise throws like {@link #send}.
-     *
-     * @deprecated use {@link #requireServed} and {@link #requireSuccess}
-     */
-    @Deprecated
-    public HttpResponse requireOk(HttpResponse response) {
-        Result result = Result.of(response);
-        if (result.kind() != Result.Kind.UNKNOWN) return requireSuccess(response);
-        throw new CommandFailure(
-                Exit.UNKNOWN, "unknown whether it is applied: " + detail(response));
-    }
-
     /** Returns the response, and otherwise throws like {@link #sendUnchecked}. */
     public HttpResponse requireServed(HttpRequest request, Result result) {
         if (!result.isUnserved()) return result.response().orElseThrow();
@@ -324,7 +299,7 @@ public final class NodeCalls {
                                 .formatted(reachable.size(), voters.size()));
     }
 
-    /** Older nodes, and groups before their bootstrap, report no voters. */
+    /** A group reports no voters before its bootstrap. */
     private static boolean isVoter(JsonNode replica, Set<String> named) {
         return named.isEmpty()
                 ? !replica.path("role").asText().equals("learner")

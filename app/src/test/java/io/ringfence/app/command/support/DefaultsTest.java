@@ -18,7 +18,7 @@ class DefaultsTest {
 
     @Test
     void builtInDefaultsMatchTheReferenceConfiguration() {
-        Defaults defaults = new Defaults(LoadedSettings.of(Optional.empty()), Map.of());
+        Defaults defaults = new Defaults(LoadedSettings.of(Optional.empty(), Exit.USAGE), Map.of());
         CommandLine all = RingfenceCommand.commandLine(Console.ofSystem(), defaults);
         Map<String, String> asked = new TreeMap<>();
         add(all, asked);
