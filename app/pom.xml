@@ -60,6 +60,12 @@
             <artifactId>config</artifactId>
         </dependency>
         <dependency>
+            <groupId>commons-io</groupId>
+            <artifactId>commons-io</artifactId>
+            <!-- The version that commons-compress needs. -->
+            <version>2.16.1</version>
+        </dependency>
+        <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
         </dependency>
@@ -203,8 +209,6 @@
                                         <Implementation-Title>Ringfence</Implementation-Title>
                                         <Implementation-Version>${project.version}</Implementation-Version>
                                         <Multi-Release>true</Multi-Release>
-                                        <!-- Console needs this to detect that the output pipe of a watch was closed. -->
-                                        <Add-Opens>java.base/sun.nio.ch</Add-Opens>
                                     </manifestEntries>
                                 </transformer>
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">

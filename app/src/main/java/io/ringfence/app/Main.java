@@ -31,18 +31,10 @@ public final class Main {
         if (WITHOUT_LOG.contains(command)) {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
-            nameSelectorProvider();
         }
         // Setting a security property starts the JDK's logging, which a short command can skip.
         if (!WITHOUT_LOG.contains(command) || List.of(args).contains("--watch")) shortenDnsCache();
         System.exit(Execution.runProcess(args));
-    }
-
-    /** Names Linux's default, because the JDK's search for another one reads the jar's index. */
-    private static void nameSelectorProvider() {
-        String epoll = "sun.nio.ch.EPollSelectorProvider";
-        if (Class.forName(Object.class.getModule(), epoll) == null) return;
-        System.getProperties().putIfAbsent("java.nio.channels.spi.SelectorProvider", epoll);
     }
 
     /** A node may restart at another IP address. A value that an operator set is kept. */

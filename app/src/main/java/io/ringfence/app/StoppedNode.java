@@ -45,7 +45,6 @@ import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -135,11 +134,13 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Creates the directory and the schema, as a node does at its first start. The directory may hold replicas of other groups.
+     * Creates the directory and the schema, as a node does at its first start. The directory may
+     * hold replicas of other groups.
      *
      * @param external empty for the embedded database
      * @param file the operator's settings
-     * @param check throws if data of the replica is in the way, before the directory records the database
+     * @param check throws if data of the replica is in the way, before the directory records the
+     *     database
      */
     public static StoppedNode extend(
             GroupReplica id,

@@ -86,7 +86,8 @@ record Response(HttpResponse http) {
                             : new Rejection.SessionExpired(reason);
             case 412 -> new Rejection.ConditionFailed(reason, version(problem));
             case 413 -> new Rejection.TooLarge(reason);
-            case 429 -> new Rejection.Overloaded(reason, millis(problem, "retryAfterMillis"), false);
+            case 429 ->
+                    new Rejection.Overloaded(reason, millis(problem, "retryAfterMillis"), false);
             case 507 -> new Rejection.Overloaded(reason, FULL_RETRY, true);
             default -> new Rejection.BadRequest(reason);
         };

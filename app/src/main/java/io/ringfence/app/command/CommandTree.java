@@ -115,8 +115,7 @@ final class CommandTree {
                     Map.entry("help", HelpCommands.Explain.class),
                     Map.entry("version", HelpCommands.Version.class));
 
-    private static final Map<String, String> ALIASES =
-            Map.of("del", "delete");
+    private static final Map<String, String> ALIASES = Map.of("del", "delete");
 
     /** Commands that describe all other commands, and so need the complete tree. */
     private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "help");

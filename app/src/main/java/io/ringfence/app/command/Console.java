@@ -4,12 +4,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -17,9 +13,9 @@ import java.util.function.LongSupplier;
  * The output streams of a command: its result goes to {@code out}, everything else to {@code err}.
  */
 public record Console(PrintStream out, PrintStream err) {
-    /** Whether the reader of the output has exited, as with {@code | head}. */
+    /** Whether a write has failed, as it does after {@code | head} has exited. */
     public boolean isUnread() {
-        return out.checkError() || OutputPipe.isGone();
+        return out.checkError();
     }
 
     /** Creates a progress report for a long operation. */
@@ -48,47 +44,6 @@ public record Console(PrintStream out, PrintStream err) {
             return false;
         } catch (IOException e) {
             return true;
-        }
-    }
-
-    /**
-     * Detects a closed output pipe without writing to it. The JDK offers {@code poll} only for its
-     * own channels, so this calls the internal method. That needs {@code --add-opens
-     * java.base/sun.nio.ch=ALL-UNNAMED}, which {@code ./ringfence watch} and the jar's manifest
-     * set. Without it, and on Windows, which polls only sockets, a closed pipe is noticed at the
-     * next write.
-     */
-    private static final class OutputPipe {
-        /** The read end of the pipe is closed. Linux and macOS use the same value. */
-        private static final int POLLERR = 8;
-
-        private static final Optional<MethodHandle> POLL = poll();
-
-        static boolean isGone() {
-            return POLL.isPresent() && (events(POLL.get()) & POLLERR) != 0;
-        }
-
-        private static int events(MethodHandle poll) {
-            try {
-                return (int) poll.invokeExact(FileDescriptor.out, 0, 0L);
-            } catch (Throwable e) {
-                throw new IllegalStateException("standard output cannot be polled", e);
-            }
-        }
-
-        private static Optional<MethodHandle> poll() {
-            if (System.getProperty("os.name").startsWith("Windows")) return Optional.empty();
-            try {
-                Class<?> net = Class.forName("sun.nio.ch.Net");
-                MethodType type =
-                        MethodType.methodType(
-                                int.class, FileDescriptor.class, int.class, long.class);
-                return Optional.of(
-                        MethodHandles.privateLookupIn(net, MethodHandles.lookup())
-                                .findStatic(net, "poll", type));
-            } catch (ReflectiveOperationException e) {
-                return Optional.empty();
-            }
         }
     }
 

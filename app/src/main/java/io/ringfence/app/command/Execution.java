@@ -3,8 +3,8 @@ package io.ringfence.app.command;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Defaults;
 import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.LoadedSettings;
-import io.ringfence.app.command.support.TypedText;
 import java.io.File;
 import java.util.List;
 import java.util.Locale;
@@ -17,21 +17,15 @@ public final class Execution {
 
     private Execution() {}
 
-    /** Calls {@link #run} with this process's console, environment and original arguments. */
+    /** Calls {@link #run} with this process's console and environment. */
     public static int runProcess(String... args) {
         Console console = Console.ofSystem();
         // Scripts parse the output, so numbers have the same format in every locale.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-        try {
-            TypedText text = TypedText.ofThisProcess();
-            String[] typed = text.arguments(args);
-            int exit = run(console, text.environment(System.getenv()), typed);
-            // The output of a node is its log, not a result.
-            boolean log = typed.length > 0 && typed[0].equals("node");
-            return log ? exit : checkOutput(console, exit);
-        } catch (CommandFailure e) {
-            return report(console, e);
-        }
+        int exit = run(console, System.getenv(), args);
+        // The output of a node is its log, not a result.
+        boolean log = args.length > 0 && args[0].equals("node");
+        return log ? exit : checkOutput(console, exit);
     }
 
     /** Turns success into {@link Exit#UNKNOWN} if the output could not be written to its file. */
@@ -45,11 +39,15 @@ public final class Execution {
     /** Runs a command line, and returns the exit code. Blocks; called once, by main. */
     public static int run(Console console, Map<String, String> environment, String... args) {
         String command = args.length == 0 ? "" : args[0];
-        Map<String, String> variables = TypedText.variables(environment, console, command);
+        Map<String, String> variables = Variables.cleaned(environment, console, command);
         try {
+            for (int i = 0; i < args.length; i++) requireDecoded("argument " + (i + 1), args[i]);
+            for (String name : variables.keySet()) {
+                if (name.startsWith(Variables.PREFIX)) requireDecoded(name, variables.get(name));
+            }
             // A secret agent may still be writing a node's settings, so a restart can succeed.
             int unreadable = command.equals("node") ? Exit.REJECTED : Exit.USAGE;
-            LoadedSettings settings = LoadedSettings.of(settingsFile(variables, args), unreadable);
+            LoadedSettings settings = new LoadedSettings(settingsFile(variables, args), unreadable);
             UnknownSettings.warnings(console, settings, command).forEach(console.err()::println);
             int exit = RingfenceCommand.execute(console, new Defaults(settings, variables), args);
             boolean unwritten = settings.path().isPresent() && settings.file().isEmpty();
@@ -57,6 +55,11 @@ public final class Execution {
         } catch (CommandFailure e) {
             return report(console, e);
         }
+    }
+
+    /** The JVM replaces bytes that the locale cannot decode, which could make two keys equal. */
+    private static void requireDecoded(String what, String text) {
+        if (text.indexOf('\uFFFD') >= 0) throw Input.notInLocale(what);
     }
 
     private static int report(Console console, CommandFailure e) {

@@ -66,7 +66,7 @@ class CommandLineTest {
                     recover-group --replica r1       | Missing required option: '--data-dir=DIR'
                     recover-group --replica r/1 --data-dir d | a replica id must be 1 to 64
                     recover-group --replica r1 --data-dir d --jdbc-url x --jdbc-user u | 'x' is no
-                    recover-group --replica r1 --data-dir d --jdbc-url x | --jdbc-url needs --jdbc-user
+                    recover-group --replica r1 --data-dir d --jdbc-url x | url needs --jdbc-user
                     demo --nodes 0                   | a demo has from 1 to 9 nodes, but was 0
                     demo --nodes three               | '--nodes': 'three' is not an int
                     demo --http-port 65534           | there are no 3 ports from 65534 on
@@ -305,7 +305,7 @@ class CommandLineTest {
                 .isEqualTo(
                         "ringfence: the settings cannot be read: "
                                 + wide
-                                + " is UTF-16: save it as UTF-8\n");
+                                + ": line 1 is not UTF-8: save it as UTF-8\n");
     }
 
     @Test

@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The command line in a JVM of its own, called by a shell. */
-public record CommandProcess(
-        HttpGroup group, Path directory, String locale, List<String> jvmOptions) {
+public record CommandProcess(HttpGroup group, Path directory, String locale) {
     /** A process that runs the command line directly, with its errors in its output. */
     public static ProcessBuilder java(List<String> jvmOptions, String... args) {
         List<String> words = new ArrayList<>();
@@ -33,7 +32,7 @@ public record CommandProcess(
 
     /** {@code rest} is the shell line after the command. */
     Ended runIn(String rest, String... args) throws IOException, InterruptedException {
-        List<String> words = java(jvmOptions, args).command();
+        List<String> words = java(List.of(), args).command();
         // A shell passes arguments as bytes, regardless of this JVM's locale.
         Path script = directory.resolve("run.sh");
         Files.writeString(script, "'" + String.join("' '", words) + "' " + rest + "\n");

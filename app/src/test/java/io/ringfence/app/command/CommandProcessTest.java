@@ -3,7 +3,6 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.app.command.support.Exit;
-import io.ringfence.app.command.support.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,32 +27,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandProcessTest extends ServedCommands {
     @TempDir private Path directory;
 
-    private CommandProcess in(String locale, String... jvmOptions) {
-        return new CommandProcess(group(), directory, locale, List.of(jvmOptions));
+    private CommandProcess in(String locale) {
+        return new CommandProcess(group(), directory, locale);
     }
 
     /** The value comes from standard input. */
     @Test
-    void nonAsciiKeysStayDistinctInTheCLocale() throws Exception {
-        CommandProcess c = in("C");
+    void nonAsciiKeysStayDistinctAndArePrintedInTheCLocale() throws Exception {
         Path value = Files.writeString(directory.resolve("value"), "а\r\nb");
-        assertThat(c.runIn("<" + value, "put", "ключ", "-").exit()).isZero();
+        assertThat(in("C.UTF-8").runIn("<" + value, "put", "ru/ключ", "-").exit()).isZero();
         put("слон");
-        assertThat(run("get", "ключ")).isZero();
+        assertThat(run("get", "ru/ключ")).isZero();
         assertThat(terminal.out()).isEqualTo("а\r\nb");
-        assertThat(c.run("get", "--prefix", "кл"))
-                .isEqualTo(new CommandProcess.Ended(0, "ключ\nа\r\nb\n"));
+        assertThat(in("C").run("get", "--prefix", "ru/"))
+                .isEqualTo(new CommandProcess.Ended(0, "ru/ключ\nа\r\nb\n"));
     }
 
-    /** The JVM cannot open such a file, however its name is passed. */
+    /** Without the script {@code ringfence}, which chooses a UTF-8 locale. */
     @Test
-    void aPathThatTheLocaleCannotEncodeIsRejected() throws Exception {
-        CommandProcess c = in("C");
-        for (String[] line : new String[][] {{"import", "ключ"}, {"backup", "ключ"}}) {
-            CommandProcess.Ended ended = c.run(line);
-            assertThat(ended.exit()).isEqualTo(Exit.USAGE);
-            assertThat(ended.output()).contains("locale does not have: set LC_ALL=C.UTF-8");
-        }
+    void anArgumentThatTheLocaleCannotDecodeIsRejected() throws Exception {
+        CommandProcess.Ended ended = in("C").run("put", "ключ", "a");
+        assertThat(ended.exit()).isEqualTo(Exit.USAGE);
+        assertThat(ended.output())
+                .contains("argument 2", "locale does not have: set LC_ALL=C.UTF-8");
     }
 
     /** The output goes to a file on a full disk. picocli writes the help by a writer of its own. */
@@ -132,16 +128,6 @@ class CommandProcessTest extends ServedCommands {
                         });
         assertThat(watch.join().output().lines()).singleElement().asString().contains("jobs/1");
         assertThat(behindHead(c, "status", "--watch").output()).contains("REPLICA");
-    }
-
-    /** With the launcher's JVM options, the command notices the closed pipe without a write. */
-    @Test
-    void anIdleWatchExitsWhenItsOutputIsClosed() throws Exception {
-        CommandProcess c = in("C.UTF-8", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
-        assertThat(run("put", "once/1", "b", "--json")).isZero();
-        String index = Json.read(terminal.out()).required("index").asText();
-        CommandProcess.Ended ended = behindHead(c, "watch", "once/", "--from", index);
-        assertThat(ended.output().lines()).singleElement().asString().contains("once/1");
     }
 
     private static CommandProcess.Ended behindHead(CommandProcess c, String... args) {

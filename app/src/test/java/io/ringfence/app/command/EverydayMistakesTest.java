@@ -3,7 +3,6 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.app.command.support.Exit;
-import io.ringfence.app.command.support.TypedText;
 import io.ringfence.internal.runtime.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,9 +24,16 @@ class EverydayMistakesTest extends ServedCommands {
     void quotesAreRemovedFromVariablesButNotFromAPassword() {
         Map<String, String> set =
                 Map.of("RINGFENCE_DATA_DIR", "\"/var/lib/r\"\r", "RINGFENCE_JDBC_PASSWORD", "'p'");
-        assertThat(TypedText.variables(set, Console.ofSystem(), "node"))
+        assertThat(Variables.cleaned(set, Console.ofSystem(), "node"))
                 .containsEntry("RINGFENCE_DATA_DIR", "/var/lib/r")
                 .containsEntry("RINGFENCE_JDBC_PASSWORD", "'p'");
+    }
+
+    @Test
+    void aVariableThatTheLocaleCannotDecodeIsRejected() {
+        assertThat(terminal.run(Map.of("RINGFENCE_DATA_DIR", "/\uFFFD"), "node"))
+                .isEqualTo(Exit.USAGE);
+        assertThat(terminal.err()).contains("RINGFENCE_DATA_DIR", "LC_ALL=C.UTF-8");
     }
 
     /** The node gets as far as its data directory, which is a file. */

@@ -153,10 +153,8 @@ public final class NodeHttp implements AutoCloseable {
             throw e;
         } catch (IOException e) {
             boolean unproven = node.getScheme().equals("http") && !responded.containsKey(node);
-            if (!unproven || Thread.currentThread().isInterrupted()) throw e;
-            if (!TlsProbe.speaksTls(node)) throw e;
-            String reason = "the port requires TLS, use https://";
-            throw new NotSent(reason, new SSLException(reason, e));
+            if (!unproven) throw e;
+            throw new IOException(e.getMessage() + "; if the port requires TLS, use https://", e);
         }
     }
 

@@ -97,6 +97,9 @@ class LauncherIT {
         Await.holds(ANSWER.plusSeconds(1), () -> false);
         client.within(Duration.ofSeconds(30)).put("k", "w").done();
         assertThat(watch.nextLine()).endsWith("k  w");
+        Terminal put = putInTheCLocale(jdk, url.replace("100ms", "30s"));
+        assertThat(put.exitCode()).as(put.output()).isZero();
+        assertThat(watch.nextLine()).endsWith("\u00e9  v");
         watch.end();
         assertThat(backup.exitCode()).as(backup.output()).isZero();
         // The JDK of the tests has made the archive. Later JDKs leave a part of picocli out of it.
@@ -109,7 +112,13 @@ class LauncherIT {
                 .doesNotContainIgnoringCase("warning");
     }
 
-    /** One class from the jar makes the JVM read the jar's whole index. */
+    /** The key is not ASCII. The shell makes its bytes, whatever this JVM's locale is. */
+    private Terminal putInTheCLocale(Jdk jdk, String url) {
+        Map<String, String> variables = Map.of("JAVA_HOME", jdk.home().toString(), "LC_ALL", "C");
+        String line = "bash ./ringfence put $(printf '\\303\\251') v" + url;
+        return Terminal.run(line, variables, clone, "put");
+    }
+
     private void assertGetUsesOnlyTheArchive(String url) {
         Map<String, String> variables =
                 Map.of("JAVA_HOME", Jdk.own().home().toString(), "JAVA_OPTS", "-Xlog:class+load");

@@ -25,9 +25,7 @@ public final class MixedPlan {
     public static ClusterPlan withSharding(ClusterPlan plan) {
         Path tests = Path.of("target", "test-classes").toAbsolutePath();
         return plan.withConfig("counting.conf")
-                // The jar's manifest sets the first of these for a JVM that is started with -jar.
                 .withJvm(
-                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                         NodeProcess.databaseTemplate(),
                         "-cp",
                         String.join(

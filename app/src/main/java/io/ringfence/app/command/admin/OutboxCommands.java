@@ -72,7 +72,11 @@ public final class OutboxCommands {
     }
 
     private static String next(JsonNode outbox) {
-        return "%d/%d.%d".formatted(outbox.at("/oldest/epoch").asLong(), outbox.at("/oldest/index").asLong(), outbox.path("oldestPosition").asInt());
+        return "%d/%d.%d"
+                .formatted(
+                        outbox.at("/oldest/epoch").asLong(),
+                        outbox.at("/oldest/index").asLong(),
+                        outbox.path("oldestPosition").asInt());
     }
 
     /** A command for the outboxes of a group, which covers all its partitions or one. */

@@ -12,7 +12,6 @@ import io.ringfence.client.Rejection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -96,7 +95,6 @@ public final class LockCommand extends ClientCommand {
         if (leaseTtl.compareTo(TTL_MIN) < 0) {
             throw new CommandFailure(Exit.USAGE, "--ttl has to be 1s at least, but was " + ttl);
         }
-        command.forEach(LockCommand::requireEncodable);
         Optional<Duration> waitMax = Optional.ofNullable(wait).map(Durations::parse);
         // This request gives the best message for a connection error.
         sendForJson(client().request("/v1/status"));
@@ -106,15 +104,6 @@ public final class LockCommand extends ClientCommand {
         } finally {
             ended.complete(null);
         }
-    }
-
-    /** The JVM passes arguments in the locale's encoding, and replaces unmappable characters. */
-    private static void requireEncodable(String word) {
-        Charset locale = Charset.forName(System.getProperty("sun.jnu.encoding"));
-        if (locale.newEncoder().canEncode(word)) return;
-        throw new CommandFailure(
-                Exit.USAGE,
-                "'" + word + "' has characters that this locale does not have: set LC_ALL=C.UTF-8");
     }
 
     /** The shutdown hook. Delays the exit of this process until the command has exited. */

@@ -8,7 +8,7 @@ import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
-import io.ringfence.http.TextFile;
+import io.ringfence.http.Utf8;
 import io.ringfence.internal.client.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,12 +60,12 @@ public final class TransactionCommand extends ClientCommand {
     }
 
     private byte[] body() {
-        try (InputStream text = Input.text(file)) {
+        try (InputStream text = Input.open(file)) {
             byte[] bytes = text.readAllBytes();
-            TextFile.text(bytes, Input.name(file));
+            Utf8.text(bytes, 1);
             return bytes;
         } catch (IllegalArgumentException e) {
-            throw new CommandFailure(Exit.USAGE, e.getMessage());
+            throw new CommandFailure(Exit.USAGE, Input.name(file) + ": " + e.getMessage());
         } catch (IOException e) {
             throw new CommandFailure(Exit.USAGE, "cannot read " + file + ": " + e.getMessage());
         }

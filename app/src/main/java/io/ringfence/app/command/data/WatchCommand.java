@@ -1,6 +1,5 @@
 package io.ringfence.app.command.data;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.ClientOptions;
@@ -10,6 +9,7 @@ import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.ChangeStream;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  ringfence watch jobs/ --from 1201"
         })
 public final class WatchCommand extends ClientCommand {
-    /** The interval at which the command checks whether its output is closed. */
+    /** Also limits the wait for the next node, once the watch has started. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
@@ -69,7 +69,7 @@ public final class WatchCommand extends ClientCommand {
     private int nodesUntried;
 
     @Override
-    public Integer call() throws InterruptedException, JsonProcessingException {
+    public Integer call() throws InterruptedException, IOException {
         List<URI> nodes = Stream.concat(options.urls.stream(), also.stream()).distinct().toList();
         nodesUntried = nodes.size();
         calls = new NodeCalls(options, nodes);

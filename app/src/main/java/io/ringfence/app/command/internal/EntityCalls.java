@@ -65,8 +65,7 @@ public final class EntityCalls {
     /** For a command that only a group of entities can run. */
     public static CommandFailure noEntities() {
         return new CommandFailure(
-                Exit.REJECTED,
-                "the group at this URL has no entities: add /groups/NAME to --url");
+                Exit.REJECTED, "the group at this URL has no entities: add /groups/NAME to --url");
     }
 
     static HttpRequest request(String kind) {

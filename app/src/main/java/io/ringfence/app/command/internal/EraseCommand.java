@@ -7,11 +7,12 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
+import io.ringfence.http.StrictJson;
 import io.ringfence.internal.client.HttpRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,9 +83,7 @@ public final class EraseCommand extends PurgingCommand {
     /** Only an empty line is skipped, because a key may start or end with a space. */
     private void read(ObjectNode all) {
         try (BufferedReader lines =
-                new BufferedReader(
-                        new InputStreamReader(
-                                Input.text(file), StandardCharsets.UTF_8.newDecoder()))) {
+                new BufferedReader(Input.text(file, CodingErrorAction.REPORT))) {
             long number = 1;
             for (String line = lines.readLine(); line != null; line = lines.readLine(), number++) {
                 if (line.isEmpty()) continue;
@@ -108,7 +107,7 @@ public final class EraseCommand extends PurgingCommand {
     private void add(ObjectNode all, String line, long number) {
         JsonNode json;
         try {
-            json = Json.read(line);
+            json = StrictJson.read(line);
         } catch (JsonProcessingException e) {
             throw invalid(number, "is not JSON: " + e.getOriginalMessage());
         }

@@ -7,18 +7,10 @@ import io.ringfence.api.internal.codec.JsonSource;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Input;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
-import java.io.Reader;
 import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 
 /** The JSON values of a file as editors and shells save it, in UTF-8 or UTF-16. */
 public final class JsonFile implements AutoCloseable {
-    /** Replaces bytes that are not text. JSON has no such character, so their line is named. */
-    private static final String NO_TEXT = "\0";
-
     /**
      * @param line where the value starts
      * @param element its number in an array, or 0
@@ -54,26 +46,11 @@ public final class JsonFile implements AutoCloseable {
     public JsonFile(String file) {
         name = Input.name(file);
         try {
-            in = JsonSource.parser(text(file));
+            // JSON has no NUL, so the parser names the line of bytes that are not text.
+            in = JsonSource.parser(Input.text(file, CodingErrorAction.REPLACE));
         } catch (IOException e) {
             throw Input.unreadable(name, e);
         }
-    }
-
-    private static Reader text(String file) throws IOException {
-        PushbackInputStream bytes =
-                new PushbackInputStream(
-                        file.equals(Input.STANDARD) ? System.in : Input.file(Input.path(file)), 3);
-        byte[] first = bytes.readNBytes(3);
-        String mark = HexFormat.of().formatHex(first);
-        if (!mark.equals("efbbbf")) bytes.unread(first);
-        boolean wide = mark.startsWith("feff") || mark.startsWith("fffe");
-        return new InputStreamReader(
-                bytes,
-                (wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPLACE)
-                        .replaceWith(NO_TEXT));
     }
 
     /** The next value, or the next element if that is an array; null after the last. */

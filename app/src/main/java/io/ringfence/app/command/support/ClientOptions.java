@@ -79,7 +79,8 @@ public final class ClientOptions {
     }
 
     Optional<Token> token() {
-        return token(token, tokenFile, Exit.USAGE).or(() -> token(null, secret(Secrets::token).orElse(null), Exit.USAGE));
+        return token(token, tokenFile, Exit.USAGE)
+                .or(() -> token(null, secret(Secrets::token).orElse(null), Exit.USAGE));
     }
 
     /** These options as settings for the Java client. */

@@ -2,7 +2,6 @@ package io.ringfence.app.command.support;
 
 import io.ringfence.app.demo.DemoAddresses;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -14,52 +13,6 @@ import java.util.Set;
  * Clients share {@code ringfence.client}.
  */
 public record Defaults(LoadedSettings settings, Map<String, String> environment) {
-    /**
-     * A copy of the options' defaults in {@code reference.conf}, because parsing that file takes
-     * longer than most commands. A test compares the two.
-     */
-    private static final String REFERENCE =
-            """
-            client.url=http://127.0.0.1:8081
-            client.timeout=5s
-            client.json=false
-            client.consistency=linearizable
-            node.host=127.0.0.1
-            node.port=25520
-            node.http-host=127.0.0.1
-            node.http-port=8081
-            node.stop-at-end-of-input=false
-            demo.nodes=3
-            demo.dir=ringfence-demo
-            demo.http-port=8081
-            list.limit=100
-            lease.acquire.ttl=10s
-            lease.list.limit=100
-            lock.ttl=10s
-            timestamp.count=1
-            status.watch=false
-            init.timeout=60s
-            step-down.timeout=60s
-            transfer.timeout=60s
-            member.add.timeout=60s
-            member.promote.timeout=60s
-            member.remove.timeout=60s
-            member.replace.timeout=60s
-            bench.write.outstanding=64
-            bench.write.seconds=10
-            bench.write.value-bytes=100
-            bench.write.keys=1000
-            bench.read.outstanding=64
-            bench.read.seconds=10
-            bench.read.value-bytes=100
-            bench.read.keys=1000
-            bench.mixed.outstanding=64
-            bench.mixed.seconds=10
-            bench.mixed.value-bytes=100
-            bench.mixed.keys=1000
-            bench.mixed.reads=90
-            """;
-
     /** Options that take a duration. A bare number means milliseconds, as in all settings. */
     private static final Set<String> DURATIONS = Set.of("timeout", "ttl", "wait");
 
@@ -95,15 +48,5 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
 
     static String variable(String option) {
         return "RINGFENCE_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
-    }
-
-    /** The built-in defaults, by setting path. */
-    static Map<String, String> reference() {
-        Map<String, String> settings = new HashMap<>();
-        for (String line : REFERENCE.split("\n")) {
-            int equals = line.indexOf('=');
-            settings.put("ringfence." + line.substring(0, equals), line.substring(equals + 1));
-        }
-        return settings;
     }
 }

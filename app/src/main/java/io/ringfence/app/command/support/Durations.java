@@ -9,14 +9,11 @@ public final class Durations {
     private Durations() {}
 
     /**
-     * Parses a HOCON duration, which must have a unit. Common forms are parsed without loading the
-     * config library.
+     * Parses a HOCON duration, which must have a unit.
      *
      * @throws CommandFailure when the text is not a duration
      */
     public static Duration parse(String text) {
-        if (text.matches("\\d{1,9}ms")) return Duration.ofMillis(number(text, 2));
-        if (text.matches("\\d{1,9}s")) return Duration.ofSeconds(number(text, 1));
         if (text.matches("[\\d.]+")) {
             throw new CommandFailure(
                     Exit.USAGE,
@@ -28,9 +25,5 @@ public final class Durations {
             throw new CommandFailure(
                     Exit.USAGE, "'" + text + "' is not a duration such as 500ms or 5s");
         }
-    }
-
-    private static long number(String text, int unitLength) {
-        return Long.parseLong(text.substring(0, text.length() - unitLength));
     }
 }

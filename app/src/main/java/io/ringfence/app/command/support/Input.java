@@ -1,12 +1,19 @@
 package io.ringfence.app.command.support;
 
-import io.ringfence.http.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 
 /** Reads files and standard input for commands. */
 public final class Input {
@@ -23,13 +30,16 @@ public final class Input {
         try {
             return Path.of(typed);
         } catch (InvalidPathException e) {
-            throw new CommandFailure(
-                    Exit.USAGE,
-                    "the path "
-                            + typed
-                            + " has characters that this locale does not have"
-                            + TypedText.REMEDY);
+            throw notInLocale("the path " + typed);
         }
+    }
+
+    public static CommandFailure notInLocale(String what) {
+        return new CommandFailure(
+                Exit.USAGE,
+                what
+                        + " has characters that this locale does not have: set LC_ALL=C.UTF-8, or"
+                        + " the locale that it was typed in");
     }
 
     public static InputStream file(Path file) throws IOException {
@@ -45,15 +55,26 @@ public final class Input {
         return file.equals(STANDARD) ? "standard input" : file;
     }
 
-    /** Opens a UTF-8 text file, and skips its byte order mark. */
-    public static InputStream text(String file) throws IOException {
-        InputStream bytes = file.equals(STANDARD) ? System.in : file(path(file));
-        try {
-            return TextFile.behindMark(bytes, name(file));
-        } catch (IllegalArgumentException e) {
-            bytes.close();
-            throw new CommandFailure(Exit.USAGE, e.getMessage());
-        }
+    /** Opens a file, or standard input. */
+    public static InputStream open(String file) throws IOException {
+        return file.equals(STANDARD) ? System.in : file(path(file));
+    }
+
+    /**
+     * Opens text in UTF-8, or in the UTF-16 that its byte order mark names.
+     *
+     * @param malformed what happens to bytes that are not text; their replacement is NUL
+     */
+    public static Reader text(String file, CodingErrorAction malformed) throws IOException {
+        BOMInputStream bytes =
+                BOMInputStream.builder()
+                        .setInputStream(open(file))
+                        .setByteOrderMarks(
+                                ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                        .get();
+        Charset charset = Charsets.toCharset(bytes.getBOMCharsetName(), StandardCharsets.UTF_8);
+        return new InputStreamReader(
+                bytes, charset.newDecoder().onMalformedInput(malformed).replaceWith("\0"));
     }
 
     /** Reads all bytes of standard input. */

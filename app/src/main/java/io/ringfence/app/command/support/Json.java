@@ -1,8 +1,6 @@
 package io.ringfence.app.command.support;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.internal.client.HttpResponse;
@@ -14,19 +12,14 @@ import java.nio.charset.StandardCharsets;
 
 /** Reads and writes JSON. */
 public final class Json {
-    /** Loaded on first use, because that is slow, and most commands do not need it. */
-    private static final class Mapper {
-        static final ObjectMapper INSTANCE = new ObjectMapper();
-    }
-
     private Json() {}
 
     public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    public static JsonNode read(String text) throws JsonProcessingException {
-        return Mapper.INSTANCE.readTree(text);
+    public static JsonNode read(String text) throws IOException {
+        return JsonTrees.read(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Parses the body of a response. Throws a {@link CommandFailure} if it is not JSON. */

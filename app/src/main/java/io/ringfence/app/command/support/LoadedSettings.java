@@ -6,88 +6,68 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.ringfence.http.TextFile;
+import io.ringfence.http.Utf8;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The settings of this process. They are loaded only if a file or a system property sets any,
- * because parsing HOCON takes longer than most commands.
+ * The settings of this process. The options of commands are read without the reference
+ * configuration, because parsing that takes as long as a whole command.
  */
 public final class LoadedSettings {
+    private static final String DEFAULTS = "io/ringfence/app/options.conf";
+
     private final Optional<File> path;
     private final int unreadableExit;
-    private final Map<String, String> reference = Defaults.reference();
-
-    /** The operator's settings file; empty without one. */
-    private final Optional<Config> file;
-
-    private final Optional<Config> options;
-
-    private LoadedSettings(Optional<File> path, Optional<Config> file, int unreadableExit) {
-        this.path = path;
-        this.unreadableExit = unreadableExit;
-        this.file = file;
-        this.options = file.map(this::options);
-    }
+    private final Config file;
+    private final Config options;
 
     /**
      * Loads the operator's file, if any.
      *
-     * @param exit of the {@link CommandFailure} for a file that is unreadable, now or later
+     * @param unreadableExit of the {@link CommandFailure} for a file that is unreadable, now or
+     *     later
      */
-    public static LoadedSettings of(Optional<File> path, int exit) {
-        if (path.isEmpty() && !hasSystemProperties()) {
-            return new LoadedSettings(path, Optional.empty(), exit);
-        }
+    public LoadedSettings(Optional<File> path, int unreadableExit) {
+        this.path = path;
+        this.unreadableExit = unreadableExit;
         try {
-            return new LoadedSettings(path, Optional.of(read(path, exit)), exit);
-        } catch (ConfigException e) {
-            throw unreadable(e, exit);
+            file = path.isPresent() ? read(path.get()) : ConfigFactory.empty();
+            options = options(file);
+        } catch (ConfigException | IOException e) {
+            throw unreadable(e, unreadableExit);
         }
     }
 
-    private static Config read(Optional<File> path, int exit) {
-        path.filter(File::isFile).ifPresent(file -> requireUtf8(file, exit));
-        ConfigParseOptions strict = ConfigParseOptions.defaults().setAllowMissing(false);
-        return path.map(f -> ConfigFactory.parseFile(f, strict)).orElse(ConfigFactory.empty());
-    }
-
-    private static void requireUtf8(File file, int exit) {
+    private static Config read(File file) throws IOException {
         try {
-            TextFile.read(file.toPath());
-        } catch (IllegalArgumentException | IOException e) {
-            throw unreadable(e, exit);
+            // The config library would replace invalid bytes, even in a password.
+            if (file.isFile()) Utf8.text(Files.readAllBytes(file.toPath()), 1);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
         }
+        return ConfigFactory.parseFile(file, ConfigParseOptions.defaults().setAllowMissing(false));
     }
 
-    /** Whether a system property sets a Ringfence setting, or configures the config library. */
-    private static boolean hasSystemProperties() {
-        for (String name : System.getProperties().stringPropertyNames()) {
-            if (name.startsWith("ringfence.") || name.startsWith("config.")) return true;
-        }
-        return false;
-    }
-
-    /** Loads the full reference configuration only if a substitution in the file needs it. */
-    private Config options(Config read) {
+    /** Loads the reference configuration only if a substitution in the file needs it. */
+    private static Config options(Config file) {
         try {
             return ConfigFactory.defaultOverrides()
-                    .withFallback(read)
-                    .withFallback(ConfigFactory.parseMap(reference))
+                    .withFallback(file)
+                    .withFallback(ConfigFactory.parseResources(DEFAULTS))
                     .resolve();
         } catch (ConfigException.UnresolvedSubstitution e) {
-            return ConfigFactory.load(read);
+            return ConfigFactory.load(file);
         }
     }
 
-    /** The settings from which options take their defaults; empty if none were loaded. */
+    /** The settings from which options take their defaults. */
     public Config options() {
-        return options.orElse(ConfigFactory.empty());
+        return options;
     }
 
     /** The path of the operator's file. */
@@ -97,16 +77,10 @@ public final class LoadedSettings {
 
     /** The value that the settings have for an option. */
     Optional<String> option(String setting) {
-        return options.isPresent()
-                ? text(options.get(), setting)
-                : Optional.ofNullable(reference.get(setting));
-    }
-
-    private static Optional<String> text(Config config, String setting) {
-        if (!config.hasPath(setting)) return Optional.empty();
-        ConfigValue value = config.getValue(setting);
+        if (!options.hasPath(setting)) return Optional.empty();
+        ConfigValue value = options.getValue(setting);
         if (value.valueType() != ConfigValueType.LIST) {
-            return Optional.of(config.getString(setting));
+            return Optional.of(options.getString(setting));
         }
         List<?> all = (List<?>) value.unwrapped();
         return Optional.of(all.stream().map(String::valueOf).collect(Collectors.joining(",")));
@@ -114,7 +88,7 @@ public final class LoadedSettings {
 
     /** The settings in the operator's file alone. */
     public Config file() {
-        return file.orElse(ConfigFactory.empty());
+        return file;
     }
 
     /** The settings in the operator's file, merged over the reference configuration. */

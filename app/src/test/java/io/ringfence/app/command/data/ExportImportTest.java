@@ -35,14 +35,14 @@ class ExportImportTest extends ServedCommands {
 
     /** As {@code export > keys.jsonl} writes it in Windows PowerShell. */
     @Test
-    void importReadsUtf16AndTxnNamesIt() throws IOException {
+    void importReadsUtf16AndTxnRejectsIt() throws IOException {
         byte[] text = "\uFEFF{\"key\":\"z\",\"value\":\"1\"}".getBytes(StandardCharsets.UTF_16LE);
         Path file = Files.write(directory.resolve("keys.jsonl"), text);
         assertThat(run("import", file.toString())).isZero();
         assertThat(terminal.out()).contains("imported 1 key");
         assertThat(run("txn", file.toString())).isEqualTo(Exit.USAGE);
         assertThat(terminal.err())
-                .isEqualTo("ringfence: " + file + " is UTF-16: save it as UTF-8\n");
+                .isEqualTo("ringfence: " + file + ": line 1 is not UTF-8: save it as UTF-8\n");
     }
 
     @ParameterizedTest

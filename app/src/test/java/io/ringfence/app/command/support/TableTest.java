@@ -4,8 +4,8 @@ import static io.ringfence.app.command.support.Table.number;
 import static io.ringfence.app.command.support.Table.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.ringfence.app.command.admin.StatusCommand;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class TableTest {
@@ -34,7 +34,7 @@ class TableTest {
     }
 
     @Test
-    void theWidestStatusFitsOnALine() throws JsonProcessingException {
+    void theWidestStatusFitsOnALine() throws IOException {
         String replica =
                 """
                 {"replica": "r1", "node": "akka://ringfence@192.168.100.100:25520",
@@ -51,7 +51,7 @@ class TableTest {
     }
 
     @Test
-    void aStatusShowsLagAndUnreachableReplicas() throws JsonProcessingException {
+    void aStatusShowsLagAndUnreachableReplicas() throws IOException {
         String cluster =
                 """
                 {"replicas": [
@@ -75,7 +75,7 @@ class TableTest {
     }
 
     @Test
-    void anUnreachableLeaderIsShownAsFormerLeader() throws JsonProcessingException {
+    void anUnreachableLeaderIsShownAsFormerLeader() throws IOException {
         String cluster =
                 """
                 {"replicas": [
@@ -93,7 +93,7 @@ class TableTest {
     }
 
     @Test
-    void aReplicaWithoutAStatusIsNotSaidToHaveNeverRun() throws JsonProcessingException {
+    void aReplicaWithoutAStatusIsNotSaidToHaveNeverRun() throws IOException {
         String cluster =
                 "{\"replicas\": [{\"replica\": \"r1\", \"reachable\": false, \"ageMillis\": -1}]}";
 
