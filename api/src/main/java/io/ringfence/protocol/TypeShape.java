@@ -18,8 +18,7 @@ import java.util.zip.CRC32C;
  * @hidden
  */
 public record TypeShape(String text, SortedMap<String, String> defaults) {
-    /** The data format that must be active before the log has a shape. */
-    public static final int FORMAT = 4;
+
 
     /**
      * Precedes the default of a class that has a constructor without parameters. Data from before

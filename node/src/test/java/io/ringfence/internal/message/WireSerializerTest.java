@@ -41,7 +41,7 @@ import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Standing;
-import io.ringfence.protocol.SteadyTime;
+
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
@@ -119,7 +119,7 @@ class WireSerializerTest {
         samples.add(new ReplicaMessage.Deliver(leader.getRef(), Messages.probe()));
         samples.add(new ReplicaMessage.DeliverChunk(Messages.piece()));
         samples.add(new LeaderMessage.Answered(answer()));
-        for (int format = SteadyTime.FORMAT; format <= Feature.HIGHEST_FORMAT; format++) {
+        for (int format = Feature.OLDEST_FORMAT; format <= Feature.HIGHEST_FORMAT; format++) {
             samples.add(new LeaderMessage.Answered(answerAfterClockStep(format)));
         }
         List<LeaderMessage.Request> requests = operations().stream().map(this::request).toList();

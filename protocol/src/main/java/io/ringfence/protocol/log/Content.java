@@ -157,10 +157,7 @@ public sealed interface Content {
             this(version, format, reorders, TypeShape.NONE);
         }
 
-        /** Whether that feature starts with this entry, which follows that data format. */
-        public boolean activates(Feature feature, int formatBefore) {
-            return feature.isActive(format) && !feature.isActive(formatBefore);
-        }
+
 
         /** Leaves the state as it is. */
         public VersionRaised(int version, int format) {

@@ -6,7 +6,7 @@ import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.SteadyTime;
+
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TypeShape;
 import java.util.ArrayList;
@@ -153,7 +153,7 @@ public final class Log {
         return steps;
     }
 
-    /** The steady time of the last entry: see {@link SteadyTime}. */
+    /** The steady time of the last entry: its stamp minus all clock steps (ADR 0058). */
     public long steadyMillis() {
         return stampMillis - stepsMillis;
     }

@@ -4,7 +4,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
-import io.ringfence.protocol.SteadyTime;
+
 import io.ringfence.protocol.TypeShape;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ public record LogPosition(
         return LogPositionBuilder.builder(this).gaps(other.gaps).build().equals(other);
     }
 
-    /** The steady time of the last entry: see {@link SteadyTime}. */
+    /** The steady time of the last entry: its stamp minus all clock steps (ADR 0058). */
     public long steadyMillis() {
         return stampMillis - stepsMillis;
     }
