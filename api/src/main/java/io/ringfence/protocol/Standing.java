@@ -4,10 +4,8 @@ package io.ringfence.protocol;
  * The status of the replica that sends a response: its id, its incarnation, and whether its durable
  * state can be trusted. A vote or an acknowledgement counts only for the incarnation that the log
  * names.
- *
- * @param changes whether the process supports membership changes; false for older versions
  */
-public record Standing(ReplicaId replica, Incarnation incarnation, Kind kind, boolean changes) {
+public record Standing(ReplicaId replica, Incarnation incarnation, Kind kind) {
     /** Whether the votes and acknowledgements of an incarnation can be trusted. */
     public enum Kind {
         /**
@@ -21,11 +19,6 @@ public record Standing(ReplicaId replica, Incarnation incarnation, Kind kind, bo
         VOTER,
         /** It lost data, so it does not vote, confirm reads, or count towards a quorum. */
         RECOVERING
-    }
-
-    /** The status of a process that runs this version. */
-    public Standing(ReplicaId replica, Incarnation incarnation, Kind kind) {
-        this(replica, incarnation, kind, true);
     }
 
     public boolean isVoter() {

@@ -19,7 +19,6 @@ import java.util.zip.CRC32C;
  */
 public record TypeShape(String text, SortedMap<String, String> defaults) {
 
-
     /**
      * Precedes the default of a class that has a constructor without parameters. Data from before
      * the first shape may lack such a field too, and the field is written also when it has that

@@ -79,11 +79,10 @@ public final class Samples {
                     new TreeMap<>(Map.of(R1, FIRST, R2, THIRD)),
                     EntryId.of(7, 45));
 
-    /** As sent by a version that does not support membership changes. */
-    static final Standing VOTER = new Standing(R1, FIRST, Standing.Kind.VOTER, false);
+    static final Standing VOTER = new Standing(R1, FIRST, Standing.Kind.VOTER);
 
-    static final Standing PATIENT = new Standing(R2, THIRD, Standing.Kind.RECOVERING, false);
-    static final Standing UNFOUNDED = new Standing(R2, THIRD, Standing.Kind.UNFOUNDED, false);
+    static final Standing PATIENT = new Standing(R2, THIRD, Standing.Kind.RECOVERING);
+    static final Standing UNFOUNDED = new Standing(R2, THIRD, Standing.Kind.UNFOUNDED);
     static final Members MEMBERS =
             new Members(
                     new TreeMap<>(Map.of(R1, FIRST, ReplicaId.of("r3"), Incarnation.first("c0de"))),
@@ -237,8 +236,8 @@ public final class Samples {
     static Map<String, Message> messages() {
         Map<String, Message> all =
                 byName(
-                        new Message.Probe(new Nonce(-5), L1, ROSTER, false),
-                        new Message.RequestVote(TERM, L1, ROSTER, false),
+                        new Message.Probe(new Nonce(-5), L1, ROSTER),
+                        new Message.RequestVote(TERM, L1, ROSTER),
                         new Message.Found(TERM, L1, FOUNDING),
                         new Message.FetchLog(TERM, L1, THIRD, EntryId.of(6, 43), PREVIOUS, 64, 900),
                         new Message.OpenStream(
@@ -355,21 +354,19 @@ public final class Samples {
                 "OpenStream-joins",
                 new Message.OpenStream(
                         TERM, L1, STREAM, FOUNDING, Optional.empty(), Optional.of(PREVIOUS)));
-        all.put("Probe-changes", new Message.Probe(new Nonce(-5), L1, Roster.joining("orders")));
-        all.put("RequestVote-changes", new Message.RequestVote(TERM, L1, ROSTER));
-        Standing changes = new Standing(R1, FIRST, Standing.Kind.VOTER);
+        all.put("Probe-joining", new Message.Probe(new Nonce(-5), L1, Roster.joining("orders")));
         all.put(
                 "StreamOpened-reader",
                 new Response.StreamOpened(
-                        changes, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(true, 0)));
+                        VOTER, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(true, 0)));
         all.put(
                 "StreamOpened-version",
                 new Response.StreamOpened(
-                        changes, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(false, 2)));
+                        VOTER, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(false, 2)));
         all.put(
                 "FoundAccepted-version",
                 new Response.FoundAccepted(
-                        changes, TERM, L1, FOUNDING.group(), 2, 0, TypeShape.NONE, false));
+                        VOTER, TERM, L1, FOUNDING.group(), 2, 0, TypeShape.NONE, false));
         all.put(
                 "InstallSnapshot-version",
                 new Message.InstallSnapshot(TERM, L1, STREAM, VERSIONED, R2, false));
@@ -401,7 +398,7 @@ public final class Samples {
         all.put(
                 "Appended-halted",
                 new Response.Appended(
-                        changes,
+                        VOTER,
                         TERM,
                         L1,
                         STREAM,
@@ -417,7 +414,7 @@ public final class Samples {
         all.put(
                 "ProbeAnswer-members",
                 new Response.ProbeAnswer(
-                        changes,
+                        VOTER,
                         TERM,
                         L1,
                         new Nonce(-5),
@@ -428,7 +425,7 @@ public final class Samples {
         all.put(
                 "Granted-members",
                 new Response.Granted(
-                        changes,
+                        VOTER,
                         TERM,
                         L1,
                         PREVIOUS,

@@ -41,7 +41,6 @@ import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Standing;
-
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;

@@ -31,7 +31,7 @@ final class FromLeaderCodec {
                         .setTerm(message.term().value())
                         .setLeader(proto(message.leader()));
         if (message instanceof Message.RequestVote m) {
-            record.getRequestVoteBuilder().setRoster(proto(m.roster())).setChanges(m.changes());
+            record.getRequestVoteBuilder().setRoster(proto(m.roster())).setChanges(true);
         } else if (message instanceof Message.Found m) {
             record.getFoundBuilder().setFounding(proto(m.founding()));
         } else if (message instanceof Message.FetchLog m) {
@@ -69,8 +69,7 @@ final class FromLeaderCodec {
         return switch (record.getKindCase()) {
             case REQUEST_VOTE -> {
                 Proto.RequestVote vote = record.getRequestVote();
-                yield new Message.RequestVote(
-                        term, by, roster(vote.hasRoster(), vote.getRoster()), vote.getChanges());
+                yield new Message.RequestVote(term, by, roster(vote.hasRoster(), vote.getRoster()));
             }
             case FOUND -> {
                 Proto.Found found = record.getFound();

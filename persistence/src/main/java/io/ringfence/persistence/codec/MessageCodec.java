@@ -115,7 +115,7 @@ public final class MessageCodec {
                 .setNonce(m.nonce().value())
                 .setAsker(proto(m.asker()))
                 .setRoster(proto(m.roster()))
-                .setChanges(m.changes())
+                .setChanges(true)
                 .build();
     }
 
@@ -123,7 +123,6 @@ public final class MessageCodec {
         return new Message.Probe(
                 new Nonce(number(p.hasNonce(), p.getNonce(), "nonce")),
                 leader(p.hasAsker(), p.getAsker(), "asker"),
-                roster(p.hasRoster(), p.getRoster()),
-                p.getChanges());
+                roster(p.hasRoster(), p.getRoster()));
     }
 }

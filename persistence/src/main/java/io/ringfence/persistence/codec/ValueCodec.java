@@ -140,7 +140,7 @@ public final class ValueCodec {
                 .setReplica(standing.replica().name())
                 .setIncarnation(proto(standing.incarnation()))
                 .setKind(Proto.Standing.Kind.valueOf(standing.kind().name()))
-                .setChanges(standing.changes())
+                .setChanges(true)
                 .build();
     }
 
@@ -150,8 +150,7 @@ public final class ValueCodec {
         return new Standing(
                 replica(s.hasReplica(), s.getReplica(), "standing's replica"),
                 incarnation(s.hasIncarnation(), s.getIncarnation(), "standing's incarnation"),
-                named(Standing.Kind.class, s.getKind()),
-                s.getChanges());
+                named(Standing.Kind.class, s.getKind()));
     }
 
     /** A state machine version, at least 1. */

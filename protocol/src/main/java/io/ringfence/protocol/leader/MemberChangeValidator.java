@@ -29,15 +29,6 @@ final class MemberChangeValidator {
             return Optional.of(
                     "another membership change is in progress: " + Describe.members(now));
         }
-        for (Progress p : r.progress().values()) {
-            boolean old = p.standing().filter(s -> !s.changes()).isPresent();
-            if (old && LeaderQuorum.isResponsive(step, p)) {
-                return Optional.of(
-                        p.replica()
-                                + " runs a release that does not support membership changes:"
-                                + " upgrade it");
-            }
-        }
         if (change instanceof MemberChange.Promote c) return notEligible(step, c.replicas());
         if (change instanceof MemberChange.Replace c) {
             if (!now.voters().containsKey(c.voter())) {

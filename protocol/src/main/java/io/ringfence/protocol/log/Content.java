@@ -157,8 +157,6 @@ public sealed interface Content {
             this(version, format, reorders, TypeShape.NONE);
         }
 
-
-
         /** Leaves the state as it is. */
         public VersionRaised(int version, int format) {
             this(version, format, false);

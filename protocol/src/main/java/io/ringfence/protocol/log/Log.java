@@ -6,7 +6,6 @@ import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
-
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TypeShape;
 import java.util.ArrayList;

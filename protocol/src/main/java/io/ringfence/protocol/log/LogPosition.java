@@ -4,7 +4,6 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
-
 import io.ringfence.protocol.TypeShape;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;

@@ -41,27 +41,11 @@ public sealed interface Message
         Boundary boundary();
     }
 
-    /**
-     * A pre-vote request. The replica reports its status, writes nothing and keeps its term.
-     *
-     * @param changes whether the sender supports membership changes; false for older releases
-     */
-    record Probe(Nonce nonce, LeaderId asker, Roster roster, boolean changes) implements Message {
-        public Probe(Nonce nonce, LeaderId asker, Roster roster) {
-            this(nonce, asker, roster, true);
-        }
-    }
+    /** A pre-vote request. The replica reports its status, writes nothing and keeps its term. */
+    record Probe(Nonce nonce, LeaderId asker, Roster roster) implements Message {}
 
-    /**
-     * Requests the replica's vote in a term.
-     *
-     * @param changes as in {@link Probe}
-     */
-    record RequestVote(Term term, LeaderId leader, Roster roster, boolean changes)
-            implements FromLeader {
-        public RequestVote(Term term, LeaderId leader, Roster roster) {
-            this(term, leader, roster, true);
-        }
+    /** Requests the replica's vote in a term. */
+    record RequestVote(Term term, LeaderId leader, Roster roster) implements FromLeader {
 
         @Override
         public Boundary boundary() {

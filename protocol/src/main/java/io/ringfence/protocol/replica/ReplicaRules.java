@@ -278,7 +278,7 @@ public final class ReplicaRules {
 
     /** A pre-vote never writes and never changes a term. */
     private ReplicaDecision onProbe(ReplicaState s, VolatileState volatileState, Probe m) {
-        Optional<String> incompatible = incompatibility(s, m.roster(), m.changes());
+        Optional<String> incompatible = incompatibility(s, m.roster());
         Optional<String> obstacle = incompatible.or(() -> GroupRecovery.whyNotReady(s));
         if (obstacle.isPresent()) return reject(s, m.asker(), Boundary.VOTE, obstacle.get());
         return reply(
@@ -332,7 +332,7 @@ public final class ReplicaRules {
         }
         List<Event> advance = newer ? List.of(new Event.TermAdvanced(m.term())) : List.<Event>of();
         ReplicaState advanced = fold(s, advance);
-        Optional<String> incompatible = incompatibility(s, m.roster(), m.changes());
+        Optional<String> incompatible = incompatibility(s, m.roster());
         Optional<String> obstacle = incompatible.or(() -> GroupRecovery.whyNotReady(s));
         if (obstacle.isPresent()) {
             return reject(advanced, m.leader(), Boundary.VOTE, obstacle.get()).after(advance);
@@ -367,7 +367,7 @@ public final class ReplicaRules {
                         Optional.empty()));
     }
 
-    /** Empty unless the membership has changed, because older releases cannot read this field. */
+    /** Empty unless the membership has changed, or this replica has joined. */
     private Optional<Members> members(ReplicaState s, VolatileState volatileState) {
         Index commit = s.commitIndex().max(volatileState.commitIndex());
         boolean joined = !s.since().equals(EntryId.ZERO);
@@ -380,24 +380,12 @@ public final class ReplicaRules {
      * Why the candidate's configuration is incompatible, if it is. Replicas that bootstrap a group
      * must have the same roster. Later the log defines the voters, and only the group's name is
      * compared.
-     *
-     * @param changes whether the candidate supports membership changes
      */
-    private Optional<String> incompatibility(
-            ReplicaState s, Roster candidateRoster, boolean changes) {
-        boolean changed =
-                s.founding()
-                        .filter(f -> s.log().memberHistory().namedMembers(f).isPresent())
-                        .isPresent();
-        if (changed && !changes) {
-            return Optional.of(
-                    "the members of this group have changed, and the candidate runs a release that"
-                            + " does not support membership changes: upgrade it");
-        }
+    private Optional<String> incompatibility(ReplicaState s, Roster candidateRoster) {
         boolean founds =
                 s.founding().isEmpty() && !roster.isJoining() && !candidateRoster.isJoining();
         boolean sameName = candidateRoster.group().equals(roster.group());
-        if (candidateRoster.equals(roster) || (changes && sameName && !founds)) {
+        if (candidateRoster.equals(roster) || (sameName && !founds)) {
             return Optional.empty();
         }
         return Optional.of(

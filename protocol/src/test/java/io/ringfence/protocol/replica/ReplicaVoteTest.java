@@ -175,14 +175,6 @@ class ReplicaVoteTest {
     }
 
     @Test
-    void aCandidateOfAnOlderReleaseNeedsTheSameVoters() {
-        Roster other = Roster.of("g", "r1", "r2", "r4");
-        ReplicaScene r2 = ReplicaScene.of(voter(R2, 3, "1/1"));
-        r2.on(new Message.RequestVote(Term.of(7), L1, other, false));
-        assertThat(r2.response(Response.Refused.class).reason()).contains("g[r1,r2,r4]");
-    }
-
-    @Test
     void aVoteReportsTheDurableCommitIndex() {
         ReplicaScene r2 = votedFor(L1, 7).on(requestVote(8, L2));
         assertThat(r2.response(Response.Granted.class).commitIndex()).isEqualTo(Index.of(1));
