@@ -8,6 +8,8 @@ import java.util.TreeMap;
 /**
  * The clocks of a group, as its leader sees them. Times are milliseconds since the Unix epoch.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param timeMillis the replicated time, which stamps the next entry
  * @param agreedMillis the latest time that a majority of the voters' wall clocks has reached
  * @param differenceMillis by replica: how far its wall clock is ahead of the agreed time, or behind

@@ -6,6 +6,8 @@ import java.util.List;
 /**
  * The timers and the outboxes of an event-sourced group, as one replica has applied them.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param timers the number of timers that have not fired
  * @param timersLateMillis how long the earliest of them is overdue; 0 when none is due
  * @param outboxes those that contain events or have a handler on that node, by name
@@ -27,10 +29,5 @@ public record EffectsStatus(
     public EffectsStatus {
         outboxes = List.copyOf(outboxes);
         overdueTasks = List.copyOf(overdueTasks);
-    }
-
-    /** Without overdue tasks. */
-    public EffectsStatus(long timers, long timersLateMillis, List<OutboxStatus> outboxes) {
-        this(timers, timersLateMillis, outboxes, List.of());
     }
 }

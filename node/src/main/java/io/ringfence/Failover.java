@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
  * The duration of each phase of a failover, from the loss of the leader's node until a new leader
  * served.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param lost the replica on the lost node
  * @param epoch the epoch of the new leader
  * @param millis the time from the detection of the loss to the end of each phase
@@ -21,20 +23,6 @@ public record Failover(String lost, long epoch, Map<Phase, Long> millis, long se
     public enum Phase {
         /** The new leader's node noticed the loss. */
         DETECTED,
-        /**
-         * A quorum of voters could not reach the node either.
-         *
-         * @deprecated Only builds before {@code c9f8fa4d} report this phase.
-         */
-        @Deprecated
-        DECIDED,
-        /**
-         * The cluster had removed the node.
-         *
-         * @deprecated Only builds before {@code c9f8fa4d} report this phase.
-         */
-        @Deprecated
-        REMOVED,
         /** The leader was started on its new node. */
         STARTED,
         /** The pre-vote succeeded: a majority responded, and none of them has a live leader. */
@@ -47,11 +35,6 @@ public record Failover(String lost, long epoch, Map<Phase, Long> millis, long se
         FENCED,
         /** The nodes know the new leader. */
         SERVING
-    }
-
-    /** Creates a failover whose wall-clock time is unknown. */
-    public Failover(String lost, long epoch, Map<Phase, Long> millis) {
-        this(lost, epoch, millis, 0);
     }
 
     public Failover {

@@ -9,11 +9,10 @@ import io.ringfence.protocol.leader.Candidacy;
  * alive, no message is lost, and processes and databases respond at once. Delays and lost messages
  * add to these times. All times are in milliseconds.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param detectedMillis until an unresponsive leader is detected; a crashed leader is detected at
  *     once
- * @param decidedMillis 0: only earlier versions waited until a quorum of the voters had detected
- *     the loss too
- * @param removedMillis 0: only earlier versions waited until the cluster had removed its node
  * @param probedMillis until the replicas no longer wait for the old leader
  * @param electedMillis until a node has started the next leader, a quorum has granted it an epoch,
  *     and its first entry is committed
@@ -21,27 +20,13 @@ import io.ringfence.protocol.leader.Candidacy;
  *     reads
  */
 public record FailoverBound(
-        long detectedMillis,
-        long decidedMillis,
-        long removedMillis,
-        long probedMillis,
-        long electedMillis,
-        long heldMillis) {
+        long detectedMillis, long probedMillis, long electedMillis, long heldMillis) {
+
     /**
      * The steps of an election: pre-vote, vote, reading the log, opening streams, and the no-op
      * entry. Each starts on a message, or at the next tick if the message came too early.
      */
     private static final int STEPS = 5;
-
-    /** Creates the bound of a group without read leases. */
-    public FailoverBound(
-            long detectedMillis,
-            long decidedMillis,
-            long removedMillis,
-            long probedMillis,
-            long electedMillis) {
-        this(detectedMillis, decidedMillis, removedMillis, probedMillis, electedMillis, 0);
-    }
 
     /**
      * Computes the bound from the result of {@link RingfenceConfig#load}.
@@ -53,8 +38,6 @@ public record FailoverBound(
         Candidacy.Times times = SettingsTree.election(config, settings.leader());
         return new FailoverBound(
                 times.silence(),
-                0,
-                0,
                 times.election(),
                 times.turn() + STEPS * settings.tick().toMillis(),
                 settings.times().heldMillis());
@@ -62,7 +45,7 @@ public record FailoverBound(
 
     /** The bound after a crash of the leader's process, which is detected at once. */
     public long endedMillis() {
-        return Math.max(decidedMillis + removedMillis, heldMillis) + electedMillis;
+        return heldMillis + electedMillis;
     }
 
     /**
@@ -70,8 +53,7 @@ public record FailoverBound(
      * being detected.
      */
     public long silentMillis() {
-        long missed = detectedMillis + decidedMillis + removedMillis;
-        return Math.max(missed, Math.max(probedMillis, heldMillis)) + electedMillis;
+        return Math.max(detectedMillis, Math.max(probedMillis, heldMillis)) + electedMillis;
     }
 
     @Override

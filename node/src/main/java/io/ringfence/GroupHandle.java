@@ -6,7 +6,6 @@ import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.Requester;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -14,7 +13,6 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
-import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.List;
@@ -49,10 +47,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
-    default CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        return Requester.rejected(
-                new Rejection.BadRequest("this handle cannot close sessions; they expire"));
-    }
+    CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within);
 
     /**
      * Submits a command in an opened session, which applies it once. A retry with the same number
@@ -82,9 +77,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day; writing a large state takes time
      */
-    default CompletionStage<Outcome<GroupBackup>> backup(Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle does not support backups"));
-    }
+    CompletionStage<Outcome<GroupBackup>> backup(Duration within);
 
     /**
      * Creates a backup from this replica's snapshot at or after the given index: see {@link
@@ -92,9 +85,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
-    default CompletionStage<Outcome<GroupBackup>> backup(Index from, Duration within) {
-        return backup(within);
-    }
+    CompletionStage<Outcome<GroupBackup>> backup(Index from, Duration within);
 
     /**
      * Makes the leader start a new epoch on the same node. Replicas reject the messages of all
@@ -105,17 +96,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
-    default CompletionStage<Outcome<EntryId>> newEpoch(Duration within) {
-        return promote(within);
-    }
-
-    /**
-     * Starts a new epoch on the same node.
-     *
-     * @deprecated it promotes no replica: use {@link #newEpoch}
-     */
-    @Deprecated
-    CompletionStage<Outcome<EntryId>> promote(Duration within);
+    CompletionStage<Outcome<EntryId>> newEpoch(Duration within);
 
     /**
      * Transfers leadership to the most up-to-date voter. The leader first completes the requests
@@ -152,9 +133,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
-    default CompletionStage<Outcome<EntryId>> activate(Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle cannot activate releases"));
-    }
+    CompletionStage<Outcome<EntryId>> activate(Duration within);
 
     /**
      * The members of the group. {@code Done} names the entry that changed them last, 0/0 when they
@@ -162,9 +141,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
-    default CompletionStage<Outcome<Members>> members(Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle cannot list the members"));
-    }
+    CompletionStage<Outcome<Members>> members(Duration within);
 
     /**
      * Calls {@link #change(MemberChange, Optional, Duration)} without a condition on the current
@@ -184,11 +161,8 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param ifAt only if this entry changed the members last; empty for any
      * @param within at most a day
      */
-    default CompletionStage<Outcome<Members>> change(
-            MemberChange change, Optional<EntryId> ifAt, Duration within) {
-        return Requester.rejected(
-                new Rejection.BadRequest("this handle cannot change the members"));
-    }
+    CompletionStage<Outcome<Members>> change(
+            MemberChange change, Optional<EntryId> ifAt, Duration within);
 
     /**
      * Runs a task whenever this node leads the group, until the registration is closed or the actor
@@ -196,9 +170,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param name for the task's thread, and for the log
      */
-    default Registration whileLeading(String name, LeaderTask task) {
-        throw new UnsupportedOperationException("this handle runs no tasks");
-    }
+    Registration whileLeading(String name, LeaderTask task);
 
     /**
      * Delivers an outbox whenever this node leads the group, until the registration is closed or
@@ -208,9 +180,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @throws IllegalArgumentException when the group has another state machine, or the outbox
      *     already has a handler on this node
      */
-    default <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
-        throw new UnsupportedOperationException("this handle delivers no outboxes");
-    }
+    <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox);
 
     /**
      * The outboxes that contain events or have a handler, as the leader's node sees them. Waits
@@ -218,9 +188,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
-    default CompletionStage<Outcome<List<OutboxStatus>>> outboxes(Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
-    }
+    CompletionStage<Outcome<List<OutboxStatus>>> outboxes(Duration within);
 
     /**
      * Removes events from an outbox without delivering them. A call of the handler that is in
@@ -230,9 +198,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param upTo the last entry whose events are removed, such as {@link OutboxStatus#oldest}
      * @param within at most a day
      */
-    default CompletionStage<Outcome<EntryId>> skip(String outbox, EntryId upTo, Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
-    }
+    CompletionStage<Outcome<EntryId>> skip(String outbox, EntryId upTo, Duration within);
 
     /**
      * Like {@link #skip(String, EntryId, Duration)}, but keeps the later events of that entry. For
@@ -241,10 +207,8 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param position of the last event that is removed, such as {@link
      *     OutboxStatus#oldestPosition}
      */
-    default CompletionStage<Outcome<EntryId>> skip(
-            String outbox, EntryId upTo, int position, Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
-    }
+    CompletionStage<Outcome<EntryId>> skip(
+            String outbox, EntryId upTo, int position, Duration within);
 
     /**
      * Resumes an outbox that has {@linkplain OutboxStatus#stopped stopped} at the position of its
@@ -254,9 +218,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *
      * @param within at most a day
      */
-    default CompletionStage<Outcome<EntryId>> acceptPosition(String outbox, Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
-    }
+    CompletionStage<Outcome<EntryId>> acceptPosition(String outbox, Duration within);
 
     /**
      * Appends dead letters to their outbox again, with the keys that they had. Waits like {@link
@@ -266,16 +228,12 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      *     3/1207.0}; empty for all
      * @param within at most a day
      */
-    default CompletionStage<Outcome<EntryId>> retryDeadLetters(
-            String outbox, Optional<String> event, Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
-    }
+    CompletionStage<Outcome<EntryId>> retryDeadLetters(
+            String outbox, Optional<String> event, Duration within);
 
     /** Like {@link #retryDeadLetters}, but removes the dead letters. This cannot be undone. */
-    default CompletionStage<Outcome<EntryId>> dropDeadLetters(
-            String outbox, Optional<String> event, Duration within) {
-        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
-    }
+    CompletionStage<Outcome<EntryId>> dropDeadLetters(
+            String outbox, Optional<String> event, Duration within);
 
     /**
      * What this node knows about its own replica and the leader. Completes exceptionally only when

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  * The active state machine version, data format and shape of a group, and what delays the next
  * ones.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param version the active state machine version
  * @param next the highest version that any replica supports
  * @param missing the replicas that do not support the next version, or do not respond
@@ -38,34 +40,6 @@ public record GroupRules(
         String nextShape,
         List<String> missingShape,
         boolean manual) {
-
-    /** Creates the status of a group without a shape. */
-    public GroupRules(
-            int version,
-            int next,
-            List<String> missing,
-            List<String> earlier,
-            int format,
-            int nextFormat,
-            List<String> missingFormat) {
-        this(
-                version,
-                next,
-                missing,
-                earlier,
-                format,
-                nextFormat,
-                missingFormat,
-                "",
-                "",
-                List.of(),
-                false);
-    }
-
-    /** Creates the status of a group in data format 0. */
-    public GroupRules(int version, int next, List<String> missing, List<String> earlier) {
-        this(version, next, missing, earlier, 0, 0, List.of());
-    }
 
     /** Derives the versions from the result of {@link GroupHandle#cluster}. */
     public static GroupRules of(List<ReplicaStatus> replicas) {

@@ -6,6 +6,8 @@ import java.util.Optional;
 /**
  * How full a node's heap is. {@code docs/operate/memory.md} explains the levels.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param level 0 while the node has room, 1 above the warning mark, 2 while it frees its buffers, 3
  *     when it is full, and 4 when its groups also reject commands of unknown effect
  * @param liveBytes the heap in use without garbage. At level 0 it may include old garbage

@@ -9,6 +9,8 @@ import java.util.Optional;
 /**
  * One partition, as its replicas have just reported it.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param name such as {@code accounts-17}
  * @param replicas by node, also those that are not {@linkplain ReplicaStatus#reachable reachable}
  */

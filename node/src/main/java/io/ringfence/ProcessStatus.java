@@ -6,6 +6,8 @@ import java.util.Optional;
 /**
  * The status of a node's process.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param version the Ringfence version; empty when it does not run from a jar
  * @param heapBytes the heap in use, including garbage
  * @param diskFreeBytes the free space on the disk of its data directory; 0 without a directory
@@ -25,48 +27,6 @@ public record ProcessStatus(
         Optional<String> page,
         Optional<HeapStatus> heap,
         int diskLevel) {
-    /** Creates a status without {@code diskLevel}. */
-    public ProcessStatus(
-            String version,
-            long uptimeMillis,
-            long heapBytes,
-            long heapMaxBytes,
-            long diskFreeBytes,
-            long diskBytes,
-            Optional<String> page,
-            Optional<HeapStatus> heap) {
-        this(
-                version,
-                uptimeMillis,
-                heapBytes,
-                heapMaxBytes,
-                diskFreeBytes,
-                diskBytes,
-                page,
-                heap,
-                0);
-    }
-
-    /** Creates a status without {@code heap}. */
-    public ProcessStatus(
-            String version,
-            long uptimeMillis,
-            long heapBytes,
-            long heapMaxBytes,
-            long diskFreeBytes,
-            long diskBytes,
-            Optional<String> page) {
-        this(
-                version,
-                uptimeMillis,
-                heapBytes,
-                heapMaxBytes,
-                diskFreeBytes,
-                diskBytes,
-                page,
-                Optional.empty());
-    }
-
     /** Whether the node's groups reject the commands that add data. */
     public boolean isDiskFull() {
         return diskLevel >= HeapLevel.FULL.number();

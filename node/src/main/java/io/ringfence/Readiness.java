@@ -7,6 +7,8 @@ import java.util.Optional;
  * Whether a group can rely on the replica of a node: the group is serving, and the replica votes
  * and has caught up. A rolling restart waits for this before it stops the next node.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param reason a human-readable explanation. A ready node adds a warning if its heap or its disk
  *     is filling up
  */

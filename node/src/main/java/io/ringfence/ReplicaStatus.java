@@ -9,6 +9,8 @@ import java.util.Optional;
 /**
  * The status of a replica.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param node its address in the cluster, {@code akka://ringfence@host:port}
  * @param groupId the id that the group got at its bootstrap; empty before that
  * @param role the {@linkplain ReplicaRole#label label} of its role; see {@link #replicaRole}
@@ -34,14 +36,12 @@ import java.util.Optional;
  * @param members the members of the group as its log names them, with the entry that changed them
  *     last; empty before it is in any group
  * @param process the status of its node's process; empty if never reported
- * @param rules deprecated: use {@link #versions}
+ * @param versions its release, and the one that is active; empty if never reported
  * @param snapshotFailure why its latest snapshot failed; empty once a later snapshot has succeeded
  * @param effects its timers and outboxes; empty in a group that has never used either. It may also
  *     be empty if none is waiting, and the node has neither {@code onTimer} nor an outbox handler
  * @param clock the clocks of the group; empty unless this replica leads, and a majority responds
  */
-// A further field goes into a nested record: each component here needs one more constructor.
-@SuppressWarnings("deprecation") // the released components cannot change
 public record ReplicaStatus(
         String node,
         String group,
@@ -68,7 +68,7 @@ public record ReplicaStatus(
         long ageMillis,
         Optional<NamedMembers> members,
         Optional<ProcessStatus> process,
-        @Deprecated Optional<RulesStatus> rules,
+        Optional<VersionStatus> versions,
         Optional<SnapshotFailure> snapshotFailure,
         Optional<EffectsStatus> effects,
         Optional<ClockStatus> clock) {
@@ -77,257 +77,8 @@ public record ReplicaStatus(
         return ReplicaRole.of(role);
     }
 
-    /** Its release, and the one that is active; empty if never reported. */
-    public Optional<VersionStatus> versions() {
-        return rules.map(
-                r ->
-                        new VersionStatus(
-                                r.known(),
-                                r.version(),
-                                r.oldest(),
-                                r.halted(),
-                                r.knownFormat(),
-                                r.format(),
-                                r.knownShape(),
-                                r.shape(),
-                                r.manual(),
-                                r.rolledBack(),
-                                r.laterNames(),
-                                r.refusedEntities()));
-    }
-
-    /** How full its node's heap is; empty if the node did not respond, or runs an earlier build. */
+    /** How full its node's heap is; empty if the node did not respond. */
     public Optional<HeapStatus> heap() {
         return process.flatMap(ProcessStatus::heap).filter(any -> reachable);
-    }
-
-    /** Creates a status without {@code clock}. */
-    public ReplicaStatus(
-            String node,
-            String group,
-            Optional<String> groupId,
-            String replica,
-            String role,
-            long term,
-            Optional<String> vote,
-            EntryId last,
-            long commitIndex,
-            long appliedIndex,
-            EntryId snapshot,
-            long retainedFrom,
-            String digest,
-            Optional<Resync> resync,
-            Optional<String> quarantine,
-            ServingState serving,
-            Optional<String> leader,
-            Optional<String> phase,
-            long discarded,
-            long fenced,
-            Optional<Failover> lastFailover,
-            boolean reachable,
-            long ageMillis,
-            Optional<NamedMembers> members,
-            Optional<ProcessStatus> process,
-            Optional<RulesStatus> rules,
-            Optional<SnapshotFailure> snapshotFailure,
-            Optional<EffectsStatus> effects) {
-        this(
-                node,
-                group,
-                groupId,
-                replica,
-                role,
-                term,
-                vote,
-                last,
-                commitIndex,
-                appliedIndex,
-                snapshot,
-                retainedFrom,
-                digest,
-                resync,
-                quarantine,
-                serving,
-                leader,
-                phase,
-                discarded,
-                fenced,
-                lastFailover,
-                reachable,
-                ageMillis,
-                members,
-                process,
-                rules,
-                snapshotFailure,
-                effects,
-                Optional.empty());
-    }
-
-    /** Creates a status without {@code snapshotFailure} and the later components. */
-    public ReplicaStatus(
-            String node,
-            String group,
-            Optional<String> groupId,
-            String replica,
-            String role,
-            long term,
-            Optional<String> vote,
-            EntryId last,
-            long commitIndex,
-            long appliedIndex,
-            EntryId snapshot,
-            long retainedFrom,
-            String digest,
-            Optional<Resync> resync,
-            Optional<String> quarantine,
-            ServingState serving,
-            Optional<String> leader,
-            Optional<String> phase,
-            long discarded,
-            long fenced,
-            Optional<Failover> lastFailover,
-            boolean reachable,
-            long ageMillis,
-            Optional<NamedMembers> members,
-            Optional<ProcessStatus> process,
-            Optional<RulesStatus> rules) {
-        this(
-                node,
-                group,
-                groupId,
-                replica,
-                role,
-                term,
-                vote,
-                last,
-                commitIndex,
-                appliedIndex,
-                snapshot,
-                retainedFrom,
-                digest,
-                resync,
-                quarantine,
-                serving,
-                leader,
-                phase,
-                discarded,
-                fenced,
-                lastFailover,
-                reachable,
-                ageMillis,
-                members,
-                process,
-                rules,
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /** Creates a status without {@code rules} and the later components. */
-    public ReplicaStatus(
-            String node,
-            String group,
-            Optional<String> groupId,
-            String replica,
-            String role,
-            long term,
-            Optional<String> vote,
-            EntryId last,
-            long commitIndex,
-            long appliedIndex,
-            EntryId snapshot,
-            long retainedFrom,
-            String digest,
-            Optional<Resync> resync,
-            Optional<String> quarantine,
-            ServingState serving,
-            Optional<String> leader,
-            Optional<String> phase,
-            long discarded,
-            long fenced,
-            Optional<Failover> lastFailover,
-            boolean reachable,
-            long ageMillis,
-            Optional<NamedMembers> members,
-            Optional<ProcessStatus> process) {
-        this(
-                node,
-                group,
-                groupId,
-                replica,
-                role,
-                term,
-                vote,
-                last,
-                commitIndex,
-                appliedIndex,
-                snapshot,
-                retainedFrom,
-                digest,
-                resync,
-                quarantine,
-                serving,
-                leader,
-                phase,
-                discarded,
-                fenced,
-                lastFailover,
-                reachable,
-                ageMillis,
-                members,
-                process,
-                Optional.empty());
-    }
-
-    /** Creates a status without {@code members} and the later components. */
-    public ReplicaStatus(
-            String node,
-            String group,
-            Optional<String> groupId,
-            String replica,
-            String role,
-            long term,
-            Optional<String> vote,
-            EntryId last,
-            long commitIndex,
-            long appliedIndex,
-            EntryId snapshot,
-            long retainedFrom,
-            String digest,
-            Optional<Resync> resync,
-            Optional<String> quarantine,
-            ServingState serving,
-            Optional<String> leader,
-            Optional<String> phase,
-            long discarded,
-            long fenced,
-            Optional<Failover> lastFailover,
-            boolean reachable,
-            long ageMillis) {
-        this(
-                node,
-                group,
-                groupId,
-                replica,
-                role,
-                term,
-                vote,
-                last,
-                commitIndex,
-                appliedIndex,
-                snapshot,
-                retainedFrom,
-                digest,
-                resync,
-                quarantine,
-                serving,
-                leader,
-                phase,
-                discarded,
-                fenced,
-                lastFailover,
-                reachable,
-                ageMillis,
-                Optional.empty(),
-                Optional.empty());
     }
 }

@@ -138,9 +138,7 @@ public final class Ringfence implements Extension {
         return reason.map(Ringfence::afterwards).orElse(Afterwards.END);
     }
 
-    @SuppressWarnings("deprecation") // an application may still pass HandOver
     private static Afterwards afterwards(CoordinatedShutdown.Reason reason) {
-        if (reason instanceof HandOver) return Afterwards.REJOIN;
         if (reason instanceof OwnershipLost) return Afterwards.REJOIN;
         if (reason.equals(CoordinatedShutdown.clusterDowningReason())) return Afterwards.REJOIN;
         if (reason.equals(CoordinatedShutdown.clusterJoinUnsuccessfulReason())) {

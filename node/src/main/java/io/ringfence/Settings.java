@@ -87,8 +87,7 @@ public record Settings(
                 leader.getInt("window"),
                 leader.getInt("pending-entries"),
                 bytes(leader, "pending-size"),
-                bytes(leader, "command-size"),
-                leader.getDuration("clock-jump").toMillis());
+                bytes(leader, "command-size"));
     }
 
     private static SnapshotSettings snapshots(Config snapshots) {

@@ -8,6 +8,8 @@ import java.util.Optional;
  * The release of one replica, and the one that is active: the {@link StateMachine#version}, the
  * data format, and the shape of the types.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param known the version that the replica's release supports
  * @param version the active version according to its log; 0 until all members have reported a
  *     version
@@ -37,41 +39,4 @@ public record VersionStatus(
         boolean manual,
         boolean rolledBack,
         List<String> laterNames,
-        List<String> refusedEntities) {
-    /** Creates the status of a replica that was not rolled back. */
-    public VersionStatus(
-            int known,
-            int version,
-            int oldest,
-            Optional<String> halted,
-            int knownFormat,
-            int format,
-            String knownShape,
-            String shape,
-            boolean manual) {
-        this(
-                known,
-                version,
-                oldest,
-                halted,
-                knownFormat,
-                format,
-                knownShape,
-                shape,
-                manual,
-                false,
-                List.of(),
-                List.of());
-    }
-
-    /** Creates the status of a replica without shapes. */
-    public VersionStatus(
-            int known,
-            int version,
-            int oldest,
-            Optional<String> halted,
-            int knownFormat,
-            int format) {
-        this(known, version, oldest, halted, knownFormat, format, "", "", false);
-    }
-}
+        List<String> refusedEntities) {}

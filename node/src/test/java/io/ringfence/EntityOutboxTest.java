@@ -336,7 +336,9 @@ class EntityOutboxTest {
                         EntryId.of(1, 1),
                         0,
                         Instant.EPOCH,
-                        new EntityEvent("diary/d", json, EntityEvent.Write.NONE, new byte[0]));
+                        new EntityEvent("diary/d", json, EntityEvent.Write.NONE, new byte[0]),
+                        "",
+                        Map.of());
         var each =
                 bound(
                         EntityOutbox.each(

@@ -14,11 +14,10 @@ class FailoverBoundTest {
 
     @Test
     void aBoundIsTheSumOfItsPhases() {
-        FailoverBound bound = new FailoverBound(1, 20, 300, 4_000, 50_000);
-        assertThat(bound.endedMillis()).isEqualTo(50_320);
+        FailoverBound bound = new FailoverBound(1, 4_000, 50_000, 0);
+        assertThat(bound.endedMillis()).isEqualTo(50_000);
         assertThat(bound.silentMillis()).isEqualTo(54_000);
-        assertThat(new FailoverBound(5_000, 20, 300, 4_000, 50_000).silentMillis())
-                .isEqualTo(55_320);
+        assertThat(new FailoverBound(5_000, 4_000, 50_000, 0).silentMillis()).isEqualTo(55_000);
     }
 
     @Test

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 
 /** What the status of a group says about its data format. */
 class GroupRulesTest {
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus replica(String name, int knownFormat, int format) {
         return new ReplicaStatus(
                 name,
@@ -38,7 +37,23 @@ class GroupRulesTest {
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new RulesStatus(1, 1, 1, Optional.empty(), knownFormat, format)));
+                Optional.of(
+                        new VersionStatus(
+                                1,
+                                1,
+                                1,
+                                Optional.empty(),
+                                knownFormat,
+                                format,
+                                "",
+                                "",
+                                false,
+                                false,
+                                List.of(),
+                                List.of())),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryReply;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A node's estimate of steady time, by which keys expire and leases are counted. */
@@ -24,7 +25,8 @@ class KeyExpiryTest {
     /** The estimate after a command, in whole days from now. */
     private long daysAfter(long stampDays, long stepDays) {
         long stamp = now + stampDays * DAY_MILLIS;
-        Context context = new Context(EntryId.of(1, 1), stamp, 1, stamp - stepDays * DAY_MILLIS);
+        Context context =
+                new Context(EntryId.of(1, 1), stamp, 1, stamp - stepDays * DAY_MILLIS, Map.of());
         expiry.machine().apply(expiry.machine().empty(), context, new Acquire("job", "a", 1_000));
         return Math.round((double) (expiry.steadyMillis() - now) / DAY_MILLIS);
     }
@@ -53,7 +55,7 @@ class KeyExpiryTest {
         expiry.keep(ended.system(), null);
         ended.shutdownTestKit();
         var machine = expiry.machine();
-        Context context = new Context(EntryId.of(1, 1), now, 1, now);
+        Context context = new Context(EntryId.of(1, 1), now, 1, now, Map.of());
         var leased = machine.apply(machine.empty(), context, new Acquire("job", "a", 1_000));
         var put =
                 new PutEphemeral(

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +43,6 @@ class LostNodeTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // earlier builds report these phases
     void aNodeWhosePortIsClosedIsRemovedAndAnotherLeads() {
         nodes.get(0).close();
         nodes.get(1).awaitMembersUp(2);
@@ -53,10 +50,7 @@ class LostNodeTest {
         Failover failover =
                 nodes.get(1).status().lastFailover().or(nodes.get(2).status()::lastFailover).get();
         assertThat(failover.lost()).isEqualTo("r1");
-        // The election does not wait for the node to be downed and removed.
-        Set<Failover.Phase> phases = EnumSet.allOf(Failover.Phase.class);
-        phases.removeAll(Set.of(Failover.Phase.DECIDED, Failover.Phase.REMOVED));
-        assertThat(failover.millis()).containsOnlyKeys(phases);
+        assertThat(failover.millis()).containsOnlyKeys(Failover.Phase.values());
         assertThat(List.copyOf(failover.millis().values())).isSorted();
     }
 

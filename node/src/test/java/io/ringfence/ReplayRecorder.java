@@ -137,7 +137,7 @@ public final class ReplayRecorder {
         for (int i = 0; i < 3; i++) {
             String settings =
                     """
-                    clock-offset = %d minutes, leader.clock-jump = 3 hours
+                    clock-offset = %d minutes
                     snapshots { every-entries = 1000, tail-entries = 500 }
                     """
                             .formatted(90 * i);

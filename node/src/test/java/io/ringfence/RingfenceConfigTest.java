@@ -112,12 +112,4 @@ class RingfenceConfigTest {
         assertThatThrownBy(() -> RingfenceConfig.load(ConfigFactory.empty()))
                 .hasMessageContaining("ringfence.replica");
     }
-
-    @Test
-    void earlierNamesOfSettingsStillApply() {
-        Config earlier =
-                ConfigFactory.parseString("ringfence { replica = r1, downing.look = 70 ms }");
-        assertThat(RingfenceConfig.load(earlier).getDuration("ringfence.downing.interval"))
-                .isEqualTo(Duration.ofMillis(70));
-    }
 }

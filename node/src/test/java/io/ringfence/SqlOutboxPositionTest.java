@@ -16,6 +16,7 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -261,7 +262,8 @@ class SqlOutboxPositionTest {
             statement.execute("BEGIN; LOCK events");
             List<Future<?>> calls = new ArrayList<>();
             for (String group : List.of("shop-0", "shop-1", "shop-2")) {
-                var event = new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, group);
+                var event =
+                        new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, group, "", Map.of());
                 Callable<Void> call =
                         () -> {
                             outbox.handler().handle(group, List.of(event));

@@ -25,6 +25,7 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -74,7 +75,12 @@ class SqlOutboxTest {
 
     private static Published<String> event(long index, long timeMillis) {
         return new Published<>(
-                EntryId.of(1, index), 0, Instant.ofEpochMilli(timeMillis), "e" + index);
+                EntryId.of(1, index),
+                0,
+                Instant.ofEpochMilli(timeMillis),
+                "e" + index,
+                "",
+                Map.of());
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -102,7 +103,7 @@ class StalledSqlTest {
     /** The server gets some of the batch's statements, and then nothing. */
     private Void stallInBatch(Connection sql) throws SQLException {
         proxy.newest().stallAfter(1_000);
-        var stale = new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, "stale");
+        var stale = new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, "stale", "", Map.of());
         ReadModel.insert(sql, Collections.nCopies(100, stale));
         throw new AssertionError("the connection did not stall");
     }

@@ -24,7 +24,7 @@ class WrongClockTest {
 
     @BeforeEach
     void start() {
-        String ahead = "ringfence { clock-offset = 30 d, leader.clock-jump = 31 d }";
+        String ahead = "ringfence.clock-offset = 30 d";
         nodes = AlarmNode.three(replica -> replica.equals("r1") ? ahead : "");
     }
 
@@ -62,9 +62,7 @@ class WrongClockTest {
                 .isCloseTo((double) MONTH.toSeconds(), within((double) HOUR.toSeconds()));
         assertThat(leader.meters.get("ringfence.clock.ahead").gauge().value())
                 .isCloseTo(0, within((double) HOUR.toSeconds()));
-        assertThat(log.lines())
-                .anyMatch(line -> line.contains(WARNING))
-                .anyMatch(line -> line.startsWith("ringfence.leader.clock-jump is ignored"));
+        assertThat(log.lines()).anyMatch(line -> line.contains(WARNING));
     }
 
     private static ClockStatus clockAsSeenBy(AlarmNode node) {

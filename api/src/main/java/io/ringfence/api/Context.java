@@ -1,7 +1,6 @@
 package io.ringfence.api;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.effects.Metadata;
 import java.time.Instant;
 import java.util.Map;
 
@@ -29,21 +28,6 @@ public record Context(
         int version,
         long steadyMillis,
         Map<String, String> metadata) {
-    /** Creates a context without metadata. */
-    public Context(EntryId entryId, long timeMillis, int version, long steadyMillis) {
-        this(entryId, timeMillis, version, steadyMillis, Metadata.NONE.values());
-    }
-
-    /** Creates a context for a group whose clock was never stepped. */
-    public Context(EntryId entryId, long timeMillis, int version) {
-        this(entryId, timeMillis, version, timeMillis);
-    }
-
-    /** Creates a context for state machine version 1. */
-    public Context(EntryId entryId, long timeMillis) {
-        this(entryId, timeMillis, 1);
-    }
-
     /** {@link #timeMillis} as an instant. */
     public Instant time() {
         return Instant.ofEpochMilli(timeMillis);

@@ -19,11 +19,6 @@ public record Decision<E, R>(List<E> events, R reply, Effects effects) {
         Objects.requireNonNull(effects, "effects");
     }
 
-    /** Creates a decision without timers and outboxes. */
-    public Decision(List<E> events, R reply) {
-        this(events, reply, Effects.NONE);
-    }
-
     /** See {@link Effects#schedule}. */
     public static Effects schedule(String key, Instant at) {
         return Effects.NONE.schedule(key, at);
@@ -41,15 +36,15 @@ public record Decision<E, R>(List<E> events, R reply, Effects effects) {
 
     /** The reply to a command that changes nothing. */
     public static <E, R> Decision<E, R> reply(R reply) {
-        return new Decision<>(List.of(), reply);
+        return new Decision<>(List.of(), reply, Effects.NONE);
     }
 
     public static <E, R> Decision<E, R> persist(E event, R reply) {
-        return new Decision<>(List.of(event), reply);
+        return new Decision<>(List.of(event), reply, Effects.NONE);
     }
 
     /** Persists the events atomically. */
     public static <E, R> Decision<E, R> persistAll(List<? extends E> events, R reply) {
-        return new Decision<>(List.copyOf(events), reply);
+        return new Decision<>(List.copyOf(events), reply, Effects.NONE);
     }
 }

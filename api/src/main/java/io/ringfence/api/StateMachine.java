@@ -2,6 +2,7 @@ package io.ringfence.api;
 
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -80,7 +81,8 @@ public interface StateMachine<S, C, R> {
      */
     default R query(S state, C query) {
         Context context =
-                QueryContext.current().orElseGet(() -> new Context(EntryId.ZERO, 0, version()));
+                QueryContext.current()
+                        .orElseGet(() -> new Context(EntryId.ZERO, 0, version(), 0, Map.of()));
         Applied<S, R> applied = apply(state, context, query);
         if (state.equals(applied.state())) return applied.reply();
         throw new IllegalArgumentException("a command that changes the state: submit it");

@@ -7,11 +7,9 @@ import io.ringfence.api.Change;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Submitter;
-import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -64,33 +62,22 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
      * @param after the page starts after this key, which need not exist; empty for the first page
      * @param limit the maximum number of entities
      */
-    default CompletionStage<Outcome<SortedMap<String, S>>> scan(
-            String prefix, String after, int limit, Duration within) {
-        return cannotScan();
-    }
+    CompletionStage<Outcome<SortedMap<String, S>>> scan(
+            String prefix, String after, int limit, Duration within);
 
     /**
      * Like {@link #scan(String, String, int, Duration)}, but skips the states that cannot be read.
      *
      * @param unreadable gets the key of each. It runs like a callback, and should not block
      */
-    default CompletionStage<Outcome<SortedMap<String, S>>> scan(
-            String prefix, String after, int limit, Duration within, Consumer<String> unreadable) {
-        return cannotScan();
-    }
+    CompletionStage<Outcome<SortedMap<String, S>>> scan(
+            String prefix, String after, int limit, Duration within, Consumer<String> unreadable);
 
     /**
      * Counts the entities whose keys start with the prefix, including unreadable ones. It scans
      * their keys, so its time grows with their number.
      */
-    default CompletionStage<Outcome<Long>> count(String prefix, Duration within) {
-        return cannotScan();
-    }
-
-    private static <T> CompletionStage<Outcome<T>> cannotScan() {
-        Rejection none = new Rejection.BadRequest("this client cannot scan");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
-    }
+    CompletionStage<Outcome<Long>> count(String prefix, Duration within);
 
     /**
      * Submits a command, and waits until the state of its entity satisfies the condition, also
@@ -142,14 +129,11 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
     }
 
     /** Like {@link #submitAndAwaitWithReply(Object, Duration, BiPredicate)}, with metadata. */
-    default CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
+    CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
             C command,
             Map<String, String> metadata,
             Duration within,
-            BiPredicate<? super R, ? super S> condition) {
-        Rejection none = new Rejection.BadRequest("this client cannot wait with a reply");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
-    }
+            BiPredicate<? super R, ? super S> condition);
 
     /**
      * Waits like {@link #submitAndAwait(Object, Duration, Predicate)}, starting with the current

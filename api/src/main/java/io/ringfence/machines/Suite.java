@@ -3,7 +3,6 @@ package io.ringfence.machines;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
-import io.ringfence.machines.RegistryReply.Value;
 import io.ringfence.protocol.Payload;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -45,30 +44,6 @@ public final class Suite {
             long nextTimestamp,
             EphemeralKeys ephemeral,
             boolean transacts) {
-        /** Copies the keys of the registry. */
-        public State(
-                TreePMap<String, Value> registry,
-                TreePMap<String, Lease> leases,
-                long nextTimestamp,
-                EphemeralKeys ephemeral,
-                boolean transacts) {
-            this(KeyTree.of(registry), leases, nextTimestamp, ephemeral, transacts);
-        }
-
-        /** Creates a state in which no transaction was ever applied. */
-        public State(
-                TreePMap<String, Value> registry,
-                TreePMap<String, Lease> leases,
-                long nextTimestamp,
-                EphemeralKeys ephemeral) {
-            this(registry, leases, nextTimestamp, ephemeral, false);
-        }
-
-        /** A copy of {@link #keys}. Each call takes time and memory for all keys. */
-        public TreePMap<String, Value> registry() {
-            return RegistryKeys.IN_TREE_MAP.of(keys);
-        }
-
         State with(KeyTree newKeys) {
             return new State(newKeys, leases, nextTimestamp, ephemeral, transacts);
         }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -41,7 +42,7 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
                     EphemeralKeys.NONE,
                     false);
 
-    private static final Context RESTORED = new Context(EntryId.ZERO, 0);
+    private static final Context RESTORED = new Context(EntryId.ZERO, 0, 1, 0, Map.of());
 
     private final BiConsumer<State, Context> observer;
     private final SnapshotCodec<State> snapshots;

@@ -14,7 +14,6 @@ package io.ringfence.protocol;
  * @param pendingEntriesMax entries not yet committed
  * @param pendingBytesMax bytes not yet committed
  * @param commandBytesMax bytes of one command
- * @param clockJumpMaxMillis ignored: the replicated clock catches up without a limit
  */
 public record LeaderSettings(
         long electionTimeoutMillis,
@@ -27,8 +26,7 @@ public record LeaderSettings(
         int windowMax,
         int pendingEntriesMax,
         int pendingBytesMax,
-        int commandBytesMax,
-        long clockJumpMaxMillis) {
+        int commandBytesMax) {
     public LeaderSettings {
         if (heartbeatMillis * 2 > checkQuorumMillis) {
             throw new IllegalArgumentException(
@@ -58,7 +56,6 @@ public record LeaderSettings(
                 8,
                 8_192,
                 32 * 1024 * 1024,
-                256 * 1024,
-                3_600_000);
+                256 * 1024);
     }
 }

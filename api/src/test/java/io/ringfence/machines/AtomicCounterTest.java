@@ -30,7 +30,7 @@ class AtomicCounterTest {
     private long state = MACHINE.empty();
 
     private CounterReply apply(CounterCommand command) {
-        Context context = new Context(EntryId.of(1, 1), 0);
+        Context context = new Context(EntryId.of(1, 1), 0, 1, 0, Map.of());
         Applied<Long, CounterReply> applied = MACHINE.apply(state, context, command);
         state = applied.state();
         return applied.reply();

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class EphemeralKeysTest {
     private long steps;
 
     private SuiteReply apply(SuiteCommand command) {
-        Context context = new Context(EntryId.of(1, ++index), now + steps, 1, now);
+        Context context = new Context(EntryId.of(1, ++index), now + steps, 1, now, Map.of());
         Applied<Suite.State, SuiteReply> applied = MACHINE.apply(state, context, command);
         state = applied.state();
         return applied.reply();
@@ -69,7 +70,7 @@ class EphemeralKeysTest {
     }
 
     private List<String> keys() {
-        return List.copyOf(state.registry().keySet());
+        return List.copyOf(state.keys().keySet());
     }
 
     @Test

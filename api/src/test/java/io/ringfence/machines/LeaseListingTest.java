@@ -10,6 +10,7 @@ import io.ringfence.machines.LeaseListing.Item;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class LeaseListingTest {
     private long index;
 
     private void acquire(String name, String holder, long ttlMillis) {
-        Context context = new Context(EntryId.of(1, ++index), 100);
+        Context context = new Context(EntryId.of(1, ++index), 100, 1, 100, Map.of());
         state = MACHINE.apply(state, context, new Acquire(name, holder, ttlMillis)).state();
     }
 

@@ -23,6 +23,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +40,7 @@ class RegistryTest {
 
     private RegistryReply apply(RegistryCommand command) {
         index++;
-        Context context = new Context(EntryId.of(7, index), 0);
+        Context context = new Context(EntryId.of(7, index), 0, 1, 0, Map.of());
         Applied<TreePMap<String, Value>, RegistryReply> applied =
                 MACHINE.apply(state, context, command);
         state = applied.state();
@@ -207,7 +208,7 @@ class RegistryTest {
     private Optional<RegistryReply> change(RegistryCommand command) {
         TreePMap<String, Value> before = state;
         RegistryReply reply = apply(command);
-        Context context = new Context(EntryId.of(7, index), 0);
+        Context context = new Context(EntryId.of(7, index), 0, 1, 0, Map.of());
         return MACHINE.change(before, context, command, new Applied<>(state, reply));
     }
 

@@ -20,7 +20,7 @@ class SnapshotVerificationTest {
     private static final TreePMap<String, Lease> LEASES =
             TreePMap.singleton("l", new Lease("ann", EntryId.of(1, 3), 10, 20));
     private static final Suite.State SUITE =
-            new Suite.State(KEYS, LEASES, 7, EphemeralKeys.of(Map.of("a", "l")), true);
+            new Suite.State(KeyTree.of(KEYS), LEASES, 7, EphemeralKeys.of(Map.of("a", "l")), true);
 
     private static RegistryReply.Value value(int number) {
         return new RegistryReply.Value(Index.of(number), Payload.wrap(new byte[] {(byte) number}));

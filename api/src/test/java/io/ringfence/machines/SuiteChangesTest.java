@@ -52,7 +52,7 @@ class SuiteChangesTest {
 
     private Optional<SuiteReply> change(SuiteCommand command) {
         Suite.State before = state;
-        Context context = new Context(EntryId.of(1, ++index), now);
+        Context context = new Context(EntryId.of(1, ++index), now, 1, now, Map.of());
         Applied<Suite.State, SuiteReply> applied = MACHINE.apply(before, context, command);
         state = applied.state();
         return MACHINE.change(before, context, command, applied);
@@ -193,7 +193,7 @@ class SuiteChangesTest {
                 c.value().map(Value::version).ifPresent(v -> followed.put(c.key(), v));
             }
             Map<String, Index> there = new TreeMap<>();
-            state.registry().forEach((k, v) -> there.put(k, v.version()));
+            state.keys().forEach((k, v) -> there.put(k, v.version()));
             there.keySet().removeIf(key -> !key.startsWith(prefix));
             assertThat(followed).as("after entry %s", index).isEqualTo(there);
         }

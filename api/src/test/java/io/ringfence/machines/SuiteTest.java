@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pcollections.TreePMap;
 
 class SuiteTest {
     private static final StateMachine<Suite.State, SuiteCommand, SuiteReply> MACHINE =
@@ -51,7 +52,7 @@ class SuiteTest {
     private long index;
 
     private SuiteReply apply(SuiteCommand command) {
-        Context context = new Context(EntryId.of(1, ++index), 5);
+        Context context = new Context(EntryId.of(1, ++index), 5, 1, 5, Map.of());
         Applied<Suite.State, SuiteReply> applied = MACHINE.apply(state, context, command);
         state = applied.state();
         return applied.reply();
@@ -144,7 +145,7 @@ class SuiteTest {
         assertThat(apply(new Take(2))).isEqualTo(new Taken(5_000, 2));
         assertThat(apply(new Take(1))).isEqualTo(new Taken(5_002, 1));
         assertThat(MACHINE.query(state, new Get("k"))).isInstanceOf(Value.class);
-        assertThat(state.registry()).containsOnlyKeys("k");
+        assertThat(state.keys()).containsOnlyKeys("k");
         assertThat(state.leases()).containsOnlyKeys("n");
     }
 
@@ -167,10 +168,10 @@ class SuiteTest {
         List<String> alone = new ArrayList<>();
         Registry.machine()
                 .snapshots()
-                .encode(state.registry())
+                .encode(TreePMap.from(state.keys()))
                 .forEachRemaining(record -> alone.add(HexFormat.of().formatHex(record)));
         assertThat(records(state)).isEqualTo(alone);
-        assertThat(decoded(alone).registry().get("k").bytes()).isEqualTo(Payload.utf8("hi"));
+        assertThat(decoded(alone).keys().get("k").bytes()).isEqualTo(Payload.utf8("hi"));
         assertThat(decoded(List.of())).isEqualTo(MACHINE.empty());
     }
 
@@ -203,7 +204,7 @@ class SuiteTest {
         Put put = new Put("k", HI);
         SuiteReply reply = apply(put);
         Changed change = new Changed("k", Optional.of(new Value(Index.of(1), Payload.wrap(HI))));
-        Context now = new Context(EntryId.of(1, 1), 5);
+        Context now = new Context(EntryId.of(1, 1), 5, 1, 5, Map.of());
         assertThat(MACHINE.change(before, now, put, new Applied<>(state, reply))).contains(change);
         assertThat(MACHINE.watched(new Get("k")).apply(change)).contains(change);
         assertThat(MACHINE.watched(new Get("l")).apply(change)).isEmpty();

@@ -11,6 +11,7 @@ import io.ringfence.machines.TimestampReply.Taken;
 import io.ringfence.protocol.EntryId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,7 @@ class TimestampOracleTest {
     private long state = MACHINE.empty();
 
     private TimestampReply take(int count, long nowMillis) {
-        Context context = new Context(EntryId.of(1, 1), nowMillis);
+        Context context = new Context(EntryId.of(1, 1), nowMillis, 1, nowMillis, Map.of());
         Applied<Long, TimestampReply> applied = MACHINE.apply(state, context, new Take(count));
         state = applied.state();
         return applied.reply();
@@ -75,7 +76,7 @@ class TimestampOracleTest {
                         () ->
                                 MACHINE.apply(
                                         Long.MAX_VALUE,
-                                        new Context(EntryId.of(1, 1), 1),
+                                        new Context(EntryId.of(1, 1), 1, 1, 1, Map.of()),
                                         new Take(1)))
                 .isInstanceOf(ArithmeticException.class);
     }

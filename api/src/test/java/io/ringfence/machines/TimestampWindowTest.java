@@ -12,6 +12,7 @@ import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.DisplayName;
@@ -30,7 +31,7 @@ class TimestampWindowTest {
 
     private Taken commit(TimestampCommand command) {
         writes++;
-        Context context = new Context(EntryId.of(1, writes), clockMillis);
+        Context context = new Context(EntryId.of(1, writes), clockMillis, 1, clockMillis, Map.of());
         Applied<Long, TimestampReply> applied =
                 TimestampOracle.machine().apply(state, context, command);
         state = applied.state();
@@ -186,7 +187,7 @@ class TimestampWindowTest {
         assertThat(use.reserve()).contains(new Take(100_000));
         var filled = use.left().plus(new Taken(5_000_000, 100_000));
         Suite.State after =
-                new Suite.State(empty.registry(), empty.leases(), 5_100_000, empty.ephemeral());
+                new Suite.State(empty.keys(), empty.leases(), 5_100_000, empty.ephemeral(), false);
         assertThat(filled.use(after, 5_000, new Take(2)).orElseThrow().reply())
                 .isEqualTo(Optional.of(new Taken(5_000_000, 2)));
     }

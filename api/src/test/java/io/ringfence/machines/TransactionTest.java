@@ -25,6 +25,7 @@ import io.ringfence.protocol.Payload;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,7 @@ class TransactionTest {
     }
 
     private Context next() {
-        return new Context(EntryId.of(1, ++index), 5);
+        return new Context(EntryId.of(1, ++index), 5, 1, 5, Map.of());
     }
 
     /** The form that a leader appends once all replicas support transactions. */
@@ -100,7 +101,7 @@ class TransactionTest {
                                         new Deleted(Index.of(2)),
                                         new Value(version, Payload.utf8("3")),
                                         new NotFound())));
-        assertThat(state.registry()).containsOnlyKeys("a", "c");
+        assertThat(state.keys()).containsOnlyKeys("a", "c");
     }
 
     @ParameterizedTest
@@ -112,7 +113,7 @@ class TransactionTest {
                         .otherwise(new Get("a"));
         Value a = new Value(Index.of(1), ONE);
         assertThat(apply(known(transaction))).isEqualTo(new TransactionReply(false, List.of(a)));
-        assertThat(state.registry().get("a")).isEqualTo(a);
+        assertThat(state.keys().get("a")).isEqualTo(a);
     }
 
     @Test

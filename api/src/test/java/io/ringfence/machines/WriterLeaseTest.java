@@ -16,6 +16,7 @@ import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.LeaseReply.Held;
 import io.ringfence.machines.LeaseReply.Released;
 import io.ringfence.protocol.EntryId;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.DisplayName;
@@ -36,7 +37,7 @@ class WriterLeaseTest {
     private long now = T0;
 
     private LeaseReply apply(LeaseCommand command) {
-        Context context = new Context(EntryId.of(epoch, ++index), now);
+        Context context = new Context(EntryId.of(epoch, ++index), now, 1, now, Map.of());
         Applied<TreePMap<String, Lease>, LeaseReply> applied =
                 MACHINE.apply(state, context, command);
         state = applied.state();

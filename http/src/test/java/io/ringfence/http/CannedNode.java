@@ -28,7 +28,7 @@ import java.util.TreeMap;
 /** Serves the status page, with whatever group state a test supplies. */
 final class CannedNode implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final FailoverBound BOUND = new FailoverBound(1_000, 0, 0, 800, 300);
+    private static final FailoverBound BOUND = new FailoverBound(1_000, 800, 300, 0);
     private static final String METRICS =
             """
             # TYPE ringfence_request_latency_seconds histogram

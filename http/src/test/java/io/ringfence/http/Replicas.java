@@ -108,7 +108,21 @@ public final class Replicas {
 
     public static ReplicaStatus halted(String replica, String reason) {
         Replicas stuck = new Replicas();
-        stuck.versions = Optional.of(new VersionStatus(1, 1, 1, Optional.of(reason), 0, 0));
+        stuck.versions =
+                Optional.of(
+                        new VersionStatus(
+                                1,
+                                1,
+                                1,
+                                Optional.of(reason),
+                                0,
+                                0,
+                                "",
+                                "",
+                                false,
+                                false,
+                                List.of(),
+                                List.of()));
         return stuck.as(replica);
     }
 
@@ -155,7 +169,6 @@ public final class Replicas {
         return leader.as(replica);
     }
 
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private ReplicaStatus as(String replica) {
         return new ReplicaStatus(
                 "akka://ringfence@10.0.0.1:25520",
@@ -183,21 +196,7 @@ public final class Replicas {
                 ageMillis,
                 ageMillis < 0 ? Optional.empty() : Optional.of(new NamedMembers(MEMBERS, ZERO)),
                 ageMillis < 0 ? Optional.empty() : Optional.of(process(replica)),
-                versions.map(
-                        v ->
-                                new io.ringfence.RulesStatus(
-                                        v.known(),
-                                        v.version(),
-                                        v.oldest(),
-                                        v.halted(),
-                                        v.knownFormat(),
-                                        v.format(),
-                                        v.knownShape(),
-                                        v.shape(),
-                                        v.manual(),
-                                        v.rolledBack(),
-                                        v.laterNames(),
-                                        v.refusedEntities())),
+                versions,
                 snapshotFailure,
                 Optional.empty(),
                 clock);
@@ -211,7 +210,9 @@ public final class Replicas {
                 512 << 20,
                 40L << 30,
                 100L << 30,
-                Optional.of("http://" + replica + ".example:8081/"));
+                Optional.of("http://" + replica + ".example:8081/"),
+                Optional.empty(),
+                0);
     }
 
     /** The replicas after a membership change. */
@@ -229,7 +230,8 @@ public final class Replicas {
         long max = 512 << 20;
         HeapStatus heap = new HeapStatus(level, max * percent / 100, max, max * 70 / 100);
         ProcessStatus process =
-                new ProcessStatus("0.1.0", 1, max, max, 0, 0, Optional.empty(), Optional.of(heap));
+                new ProcessStatus(
+                        "0.1.0", 1, max, max, 0, 0, Optional.empty(), Optional.of(heap), 0);
         return with(s, s.members(), Optional.of(process), s.effects());
     }
 
@@ -240,11 +242,11 @@ public final class Replicas {
     }
 
     static ReplicaStatus withPage(ReplicaStatus s, String page) {
-        ProcessStatus process = new ProcessStatus("", 0, 0, 0, 0, 0, Optional.of(page));
+        ProcessStatus process =
+                new ProcessStatus("", 0, 0, 0, 0, 0, Optional.of(page), Optional.empty(), 0);
         return with(s, s.members(), Optional.of(process), s.effects());
     }
 
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus with(
             ReplicaStatus s,
             Optional<NamedMembers> members,
@@ -276,7 +278,7 @@ public final class Replicas {
                 s.ageMillis(),
                 members,
                 process,
-                s.rules(),
+                s.versions(),
                 s.snapshotFailure(),
                 effects,
                 s.clock());

@@ -122,7 +122,13 @@ class StatusPageTest {
                                 90_000,
                                 true,
                                 9,
-                                Optional.of("<b>refused</b>")),
+                                Optional.of("<b>refused</b>"),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                0,
+                                Optional.empty(),
+                                0),
                         new OutboxStatus(
                                 "mails",
                                 1,
@@ -131,11 +137,17 @@ class StatusPageTest {
                                 5_000,
                                 false,
                                 0,
-                                Optional.empty()));
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                0,
+                                Optional.empty(),
+                                0));
         open(
                 Replicas.with(
                         Replicas.leader("r1", Optional.empty()),
-                        new EffectsStatus(2_500, 4_000, outboxes)),
+                        new EffectsStatus(2_500, 4_000, outboxes, List.of())),
                 Replicas.follower("r2"));
 
         assertThat(browser.texts("#timers"))
@@ -188,7 +200,19 @@ class StatusPageTest {
     private static ReplicaStatus running(String node, int version, String shape) {
         return Replicas.running(
                 node,
-                new VersionStatus(version, 1, 1, Optional.empty(), 4, 4, shape, "1a2b3c4d", true));
+                new VersionStatus(
+                        version,
+                        1,
+                        1,
+                        Optional.empty(),
+                        4,
+                        4,
+                        shape,
+                        "1a2b3c4d",
+                        true,
+                        false,
+                        List.of(),
+                        List.of()));
     }
 
     @Test

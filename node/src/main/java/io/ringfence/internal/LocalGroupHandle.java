@@ -211,8 +211,7 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
     }
 
     @Override
-    @SuppressWarnings("deprecation") // newEpoch calls it
-    public CompletionStage<Outcome<EntryId>> promote(Duration within) {
+    public CompletionStage<Outcome<EntryId>> newEpoch(Duration within) {
         return requester.requestEntry(new Operation.Promote(), within);
     }
 

@@ -82,7 +82,6 @@ import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
-import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
@@ -153,13 +152,6 @@ public final class NodeGroups {
         this.namesakes = NamesakesActor.start(system, settings.replica(), DISPATCHER);
         if (!settings.clockOffset().isZero()) {
             system.log().warn("the clock is shifted by {}, for a test", settings.clockOffset());
-        }
-        if (settings.leader().clockJumpMaxMillis()
-                != LeaderSettings.standard().clockJumpMaxMillis()) {
-            system.log()
-                    .warn(
-                            "ringfence.leader.clock-jump is ignored, because the replicated clock"
-                                    + " catches up at once: remove the setting");
         }
         // Runs before code that awaits the termination can create the next actor system.
         Adapter.toClassic(system).registerOnTermination(meterFactory::close);

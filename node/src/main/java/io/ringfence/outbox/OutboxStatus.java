@@ -11,6 +11,8 @@ import java.util.Optional;
  * <p>A {@code StateTable} appears as {@code table.NAME}. Its {@code events} are the entries that it
  * lags behind the leader's log, and at least 1 unless it is known to be up to date.
  *
+ * <p>A later release may add fields, so the constructor is not API.
+ *
  * @param events the number of events that are not acknowledged yet
  * @param bytes what these events count towards {@code ringfence.outbox.size}
  * @param oldest the entry of the next event to deliver; empty when the outbox is empty
@@ -60,62 +62,6 @@ public record OutboxStatus(
      * @param slow whether it is older than {@code ringfence.outbox.slow-call}
      */
     public record Call(String subject, long ageMillis, boolean slow) {}
-
-    /** Without a refill, and without refused rows. */
-    public OutboxStatus(
-            String name,
-            long events,
-            long bytes,
-            Optional<EntryId> oldest,
-            long ageMillis,
-            boolean handled,
-            int failures,
-            Optional<String> lastError,
-            Optional<Integer> oldestPosition,
-            Optional<String> stopped,
-            Optional<Call> call,
-            long deadLetters) {
-        this(
-                name,
-                events,
-                bytes,
-                oldest,
-                ageMillis,
-                handled,
-                failures,
-                lastError,
-                oldestPosition,
-                stopped,
-                call,
-                deadLetters,
-                Optional.empty(),
-                0);
-    }
-
-    /** Without the position of the next event, not stopped, and without a call or dead letters. */
-    public OutboxStatus(
-            String name,
-            long events,
-            long bytes,
-            Optional<EntryId> oldest,
-            long ageMillis,
-            boolean handled,
-            int failures,
-            Optional<String> lastError) {
-        this(
-                name,
-                events,
-                bytes,
-                oldest,
-                ageMillis,
-                handled,
-                failures,
-                lastError,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                0);
-    }
 
     /** The name of the {@code StateTable}; empty for an outbox. */
     public Optional<String> table() {

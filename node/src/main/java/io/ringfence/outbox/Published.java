@@ -22,16 +22,6 @@ public record Published<E>(
         E event,
         String origin,
         Map<String, String> metadata) {
-    /** Without metadata. */
-    public Published(EntryId id, int position, Instant time, E event, String origin) {
-        this(id, position, time, event, origin, Map.of());
-    }
-
-    /** Without an origin. */
-    public Published(EntryId id, int position, Instant time, E event) {
-        this(id, position, time, event, "");
-    }
-
     /**
      * The idempotency key for the receiver, such as {@code 3/1207.0-5f0c9a7be2d14c83}, which is
      * unique across groups. Without an origin it is {@code 3/1207.0}, and unique only in the group.

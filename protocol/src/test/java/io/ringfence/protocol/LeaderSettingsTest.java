@@ -20,8 +20,7 @@ class LeaderSettingsTest {
                 window,
                 12,
                 8_192,
-                1_024,
-                60_000);
+                1_024);
     }
 
     @Test

@@ -48,7 +48,6 @@ class CompletionTest {
     void aSettingWithADeprecatedNameHasItsOwnComment() {
         assertThat(property("ringfence.downing.interval")).contains("How often a voter's node");
         assertThat(property("ringfence.downing.pause-grace")).contains("If a check is late");
-        assertThat(property("ringfence.downing.look")).contains("deprecated");
     }
 
     private String property(String path) {

@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -550,7 +551,14 @@ class StarterTest {
                                 SqlTimeouts.DEFAULT.statement(),
                                 Set.of(),
                                 (found, retired) -> found),
-                        List.of(new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, "event")));
+                        List.of(
+                                new Published<>(
+                                        EntryId.of(1, 1),
+                                        0,
+                                        Instant.EPOCH,
+                                        "event",
+                                        "",
+                                        Map.of())));
     }
 
     @Test

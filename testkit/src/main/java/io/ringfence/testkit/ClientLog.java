@@ -5,6 +5,7 @@ import io.ringfence.api.Context;
 import io.ringfence.protocol.EntryId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Turns generated commands into log entries.
@@ -46,7 +47,7 @@ record ClientLog<C>(Generators<C> clients, Codec<C, ?> codec, int version, Objec
             long interval = 1L << 7 * i % 23;
             millis += interval;
             if (i % HISTORY_STEP_EVERY != 0) steady += interval;
-            log.add(entry(0, i, new Context(EntryId.of(1, i), millis, version, steady)));
+            log.add(entry(0, i, new Context(EntryId.of(1, i), millis, version, steady, Map.of())));
         }
         return log;
     }

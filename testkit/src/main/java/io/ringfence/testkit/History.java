@@ -168,7 +168,8 @@ final class History<S, C, R> {
     private LogEntry entry(int number, Map<String, String> values) {
         long millis = Long.parseLong(values.getOrDefault(MILLIS, "0"));
         long steady = values.containsKey(STEADY) ? Long.parseLong(values.get(STEADY)) : millis;
-        Context context = new Context(EntryId.of(1, number), millis, file.version(), steady);
+        Context context =
+                new Context(EntryId.of(1, number), millis, file.version(), steady, Map.of());
         return new LogEntry(0, number, context, content(values), LogEntry.NO_BYTES);
     }
 

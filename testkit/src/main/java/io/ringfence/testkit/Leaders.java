@@ -122,7 +122,8 @@ final class Leaders<S, C, E, R> {
                 given.entryId(),
                 given.timeMillis() + ahead.aheadMillis(),
                 given.version(),
-                given.steadyMillis() + ahead.aheadMillis());
+                given.steadyMillis() + ahead.aheadMillis(),
+                Map.of());
     }
 
     /** Fires the timers that are due before that command. */
@@ -217,7 +218,8 @@ final class Leaders<S, C, E, R> {
     /** The leader applies the decoded event, as every other replica does. */
     private LogEntry entry(LogEntry input, E event) {
         // Applying an event has no access to the time.
-        Context context = new Context(input.context().entryId(), 0, input.context().version());
+        Context context =
+                new Context(input.context().entryId(), 0, input.context().version(), 0, Map.of());
         RoundTrip<E, byte[]> events = RoundTrip.ofEvents(machine.events());
         byte[] bytes = events.encode(input, event);
         LogEntry entry =

@@ -199,7 +199,8 @@ public final class MachineRun<S, C, E, R> {
     EncodedDecision<S> tryTimer(String key, Instant at) {
         long millis = Math.max(nowMillis, at.toEpochMilli());
         Context context =
-                new Context(EntryId.of(1, index + 1), millis, version, millis - stepsMillis);
+                new Context(
+                        EntryId.of(1, index + 1), millis, version, millis - stepsMillis, Map.of());
         return machine.onTimer(state, context, key, guard);
     }
 

@@ -13,6 +13,7 @@ import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A serialized task for another JVM.
@@ -67,7 +68,7 @@ record RemoteCheck(byte[] source, List<LogEntry> log) {
             long seed = in.readLong();
             long number = in.readLong();
             EntryId id = EntryId.of(in.readLong(), in.readLong());
-            Context context = new Context(id, in.readLong(), in.readInt(), in.readLong());
+            Context context = new Context(id, in.readLong(), in.readInt(), in.readLong(), Map.of());
             byte[] command = in.readNBytes(in.readInt());
             log.add(new LogEntry(seed, number, context, command, in.readNBytes(in.readInt())));
         }

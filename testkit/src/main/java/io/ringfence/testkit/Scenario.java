@@ -85,7 +85,7 @@ record Scenario(
                     Math.min(commands.version(), 1 + id.index().value() / COMMANDS_PER_VERSION);
             long steady = step.entry().stampMillis();
             long steps = id.index().value() / COMMANDS_PER_STEP * STEP_MILLIS;
-            Context context = new Context(id, steady + steps, (int) version, steady);
+            Context context = new Context(id, steady + steps, (int) version, steady, Map.of());
             entries.add(commands.entry(seed, number + i, context));
         }
         return entries;

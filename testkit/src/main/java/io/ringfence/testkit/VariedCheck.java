@@ -178,7 +178,12 @@ final class VariedCheck<S, C, R> {
     private LogEntry entry() {
         entries++;
         Context context =
-                new Context(EntryId.of(EPOCH, entries), START_MILLIS + entries, machine.version());
+                new Context(
+                        EntryId.of(EPOCH, entries),
+                        START_MILLIS + entries,
+                        machine.version(),
+                        START_MILLIS + entries,
+                        Map.of());
         return new LogEntry(seed, entries, context, LogEntry.NO_BYTES, LogEntry.NO_BYTES);
     }
 

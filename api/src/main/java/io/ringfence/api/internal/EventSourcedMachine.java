@@ -24,6 +24,7 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Sent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -385,7 +386,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     @Override
     public R query(S state, C query) {
-        return definition.query(state, new Context(EntryId.ZERO, 0, version()), query);
+        return definition.query(state, new Context(EntryId.ZERO, 0, version(), 0, Map.of()), query);
     }
 
     @Override

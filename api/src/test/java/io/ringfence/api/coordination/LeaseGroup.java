@@ -10,6 +10,7 @@ import io.ringfence.machines.WriterLease;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pcollections.TreePMap;
@@ -67,7 +68,8 @@ final class LeaseGroup {
         EntryId at = EntryId.of(1, ++index);
         long millis = Duration.ofNanos(clock.nanos() - beganNanos).toMillis();
         Applied<TreePMap<String, Lease>, LeaseReply> after =
-                WriterLease.machine().apply(state, new Context(at, millis), command);
+                WriterLease.machine()
+                        .apply(state, new Context(at, millis, 1, millis, Map.of()), command);
         state = after.state();
         return new Outcome.Done<>(after.reply(), at);
     }

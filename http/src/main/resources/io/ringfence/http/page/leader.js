@@ -6,11 +6,8 @@ const STRIP_MILLIS = 24 * 60 * 60_000;
 const HISTORY_ROWS = 6;
 const FAILOVERS_MAX = 8;
 
-// Nodes of earlier versions alone have "decided" and "removed".
 const STEPS = {
   detected: "The loss was noticed",
-  decided: "A majority of the voters cannot reach the node either",
-  removed: "The node is no member of the cluster any more",
   started: "The next leader started",
   probed: "A majority hears no other leader",
   granted: "A majority granted the new epoch",

@@ -55,7 +55,7 @@ final class LoadedEntity<S, C, E, R> {
             Decision<E, R> decision, long earliestMillis) {
         EntityReply reply = new EntityReply.Reply(kind.name(), decision.reply());
         Effects own = decision.effects();
-        if (own.isEmpty()) return new Decision<>(events(decision, Write.PUT), reply);
+        if (own.isEmpty()) return new Decision<>(events(decision, Write.PUT), reply, Effects.NONE);
         if (own.deletesEntity()) {
             if (own.timers().values().stream().anyMatch(Optional::isPresent)) {
                 throw new IllegalArgumentException(

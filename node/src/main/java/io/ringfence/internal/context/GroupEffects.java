@@ -277,7 +277,8 @@ public final class GroupEffects {
         return new EffectsStatus(
                 now.timers().size() + storedTimers,
                 since(nextMillis),
-                names().stream().map(this::status).toList());
+                names().stream().map(this::status).toList(),
+                List.of());
     }
 
     /** An outbox of messages can stop at a gap while it is empty. */
@@ -304,6 +305,8 @@ public final class GroupEffects {
                 Optional.empty(),
                 all.stream().flatMap(each -> each.stopped().stream()).findFirst(),
                 Optional.empty(),
+                0,
+                Optional.empty(),
                 0);
     }
 
@@ -327,7 +330,9 @@ public final class GroupEffects {
                 queue.oldest().map(e -> e.id().position()),
                 failure.flatMap(Failure::stopped),
                 oldestCall(outbox),
-                queue.deadLetters().size());
+                queue.deadLetters().size(),
+                Optional.empty(),
+                0);
     }
 
     private OutboxStatus status(String table, TableLag known) {

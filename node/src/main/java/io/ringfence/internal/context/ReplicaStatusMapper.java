@@ -4,7 +4,7 @@ import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.RulesStatus;
+import io.ringfence.VersionStatus;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
@@ -98,10 +98,9 @@ public final class ReplicaStatusMapper {
                 new EffectsStatus(own.timers(), own.timersLateMillis(), own.outboxes(), tasks));
     }
 
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
-    private RulesStatus versions(ReplicaState s, VolatileState volatileState) {
+    private VersionStatus versions(ReplicaState s, VolatileState volatileState) {
         Program own = shared.types().program(false);
-        return new RulesStatus(
+        return new VersionStatus(
                 own.version(),
                 s.log().version(),
                 s.log().origin().version(),
@@ -139,7 +138,6 @@ public final class ReplicaStatusMapper {
         return with(s, false, s.ageMillis());
     }
 
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus with(ReplicaStatus s, boolean reachable, long ageMillis) {
         return new ReplicaStatus(
                 s.node(),
@@ -167,7 +165,7 @@ public final class ReplicaStatusMapper {
                 ageMillis,
                 s.members(),
                 s.process(),
-                s.rules(),
+                s.versions(),
                 s.snapshotFailure(),
                 s.effects(),
                 s.clock());
@@ -203,7 +201,13 @@ public final class ReplicaStatusMapper {
                 /* fenced= */ 0,
                 /* lastFailover= */ Optional.empty(),
                 /* reachable= */ false,
-                /* ageMillis= */ -1);
+                /* ageMillis= */ -1,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public static ReplicaRole role(

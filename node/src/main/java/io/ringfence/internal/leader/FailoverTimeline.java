@@ -74,6 +74,6 @@ final class FailoverTimeline {
         at.put(Phase.SERVING, nowMillis);
         Map<Phase, Long> millis = new EnumMap<>(Phase.class);
         at.forEach((phase, time) -> millis.put(phase, time - lost.detectedAtMillis()));
-        return new Failover(lost.replica(), epoch, millis);
+        return new Failover(lost.replica(), epoch, millis, 0);
     }
 }

@@ -134,8 +134,7 @@ public final class MemoryBudget {
                 leader.windowMax(),
                 leader.pendingEntriesMax(),
                 (int) Math.min(leader.pendingBytesMax(), share),
-                leader.commandBytesMax(),
-                leader.clockJumpMaxMillis());
+                leader.commandBytesMax());
     }
 
     /** The limit for waiting requests. They must be able to fill a raised limit of the leader. */

@@ -10,7 +10,6 @@ import io.ringfence.Failover;
 import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.RulesStatus;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.VersionStatus;
 import io.ringfence.api.internal.wire.ProtoValues;
@@ -248,9 +247,8 @@ final class WireValues {
         return record.build();
     }
 
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
-    private static RulesStatus versions(WireProto.Versions r) {
-        return new RulesStatus(
+    private static VersionStatus versions(WireProto.Versions r) {
+        return new VersionStatus(
                 r.getKnown(),
                 r.getVersion(),
                 r.getOldest(),

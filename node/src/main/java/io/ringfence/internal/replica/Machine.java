@@ -41,6 +41,7 @@ import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -512,6 +513,7 @@ public final class Machine<S, C, R> {
                 applied,
                 Math.max(stampMillis, time.timeMillis()),
                 Math.max(1, version),
-                Math.max(stampMillis - stepsMillis, time.steadyMillis()));
+                Math.max(stampMillis - stepsMillis, time.steadyMillis()),
+                Map.of());
     }
 }

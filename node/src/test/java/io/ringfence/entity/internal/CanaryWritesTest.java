@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the previous release reads after a release with a migration has written beside it. */
 class CanaryWritesTest {
-    private static final Context CONTEXT = new Context(EntryId.of(1, 1), 0, 1);
+    private static final Context CONTEXT = new Context(EntryId.of(1, 1), 0, 1, 0, Map.of());
     private static final String ID = "shop/ann";
 
     record Write(boolean deletes) {}

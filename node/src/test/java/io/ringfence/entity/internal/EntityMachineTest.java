@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EntityMachineTest {
-    private static final Context NOW = new Context(EntryId.of(1, 1), 1_000);
+    private static final Context NOW = new Context(EntryId.of(1, 1), 1_000, 1, 1_000, Map.of());
     private static final Instant LATER = Instant.ofEpochMilli(5_000);
 
     record Run(String key) {}

@@ -22,13 +22,14 @@ import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.Rollback;
 import io.ringfence.protocol.types.TypeComparison;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What the releases of one kind store for each other, and what they refuse. */
 @SuppressWarnings("SameNameButDifferent") // a record keeps its name when it joins a sealed type
 class EvolvingKindsTest {
-    private static final Context CONTEXT = new Context(EntryId.of(1, 1), 0, 1);
+    private static final Context CONTEXT = new Context(EntryId.of(1, 1), 0, 1, 0, Map.of());
 
     record Take(int items) {}
 

@@ -235,7 +235,6 @@ class WireSerializerTest {
         return new UnreachableReport(one, List.of(other));
     }
 
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus status(ServingState serving) {
         boolean serves = serving instanceof ServingState.Serving;
         Resync resync = new Resync(EntryId.of(3, 8), ReplicaId.of("r2"), 5, 10);
@@ -270,7 +269,7 @@ class WireSerializerTest {
                 serves ? Optional.of(process()) : Optional.empty(),
                 some.map(
                         shape ->
-                                new io.ringfence.RulesStatus(
+                                new io.ringfence.VersionStatus(
                                         1,
                                         1,
                                         1,
@@ -282,7 +281,10 @@ class WireSerializerTest {
                                         true,
                                         true,
                                         List.of("a name"),
-                                        List.of("card/a"))));
+                                        List.of("card/a"))),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static Members members() {
@@ -302,7 +304,8 @@ class WireSerializerTest {
                 4,
                 5,
                 Optional.of("http://h:8081/"),
-                Optional.of(new HeapStatus(3, 6, 7, 8)));
+                Optional.of(new HeapStatus(3, 6, 7, 8)),
+                0);
     }
 
     @Test

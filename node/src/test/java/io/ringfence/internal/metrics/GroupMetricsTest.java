@@ -172,7 +172,7 @@ class GroupMetricsTest {
 
     private static Failover failover(long millis) {
         return new Failover(
-                "r2", 2, Map.of(Failover.Phase.DETECTED, 0L, Failover.Phase.SERVING, millis));
+                "r2", 2, Map.of(Failover.Phase.DETECTED, 0L, Failover.Phase.SERVING, millis), 0);
     }
 
     @Test

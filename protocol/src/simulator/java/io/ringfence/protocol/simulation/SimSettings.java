@@ -73,8 +73,7 @@ record SimSettings(
                                     window,
                                     12,
                                     65_536,
-                                    1_024,
-                                    60_000);
+                                    1_024);
             this.leader = withWindow.apply(2);
             this.wide = withWindow.apply(8);
         }

@@ -48,7 +48,8 @@ final class SimTimestamps {
     /** The oracle's state after that entry. */
     static long after(long state, Entry entry) {
         if (!(entry.content() instanceof Content.Command)) return state;
-        Context context = new Context(entry.id(), entry.stampMillis());
+        Context context =
+                new Context(entry.id(), entry.stampMillis(), 1, entry.stampMillis(), Map.of());
         return TimestampOracle.machine().apply(state, context, WRITE).state();
     }
 

@@ -15,6 +15,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.session.Sessions;
 import io.ringfence.protocol.simulation.TimeLedger.Stamped;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.pcollections.TreePMap;
@@ -41,7 +42,7 @@ record TtlModel(
     TtlModel after(Stamped e, long driftPerMille, long correctionMillis, Consumer<String> count) {
         long driftMillis = TTL_MILLIS * driftPerMille / 1_000 + ROUNDING_MILLIS + correctionMillis;
         Sessions renewed = useSession(e, driftMillis);
-        Context context = new Context(e.id(), e.stampMillis(), 1, e.steadyMillis());
+        Context context = new Context(e.id(), e.stampMillis(), 1, e.steadyMillis(), Map.of());
         Applied<TreePMap<String, Lease>, LeaseReply> applied =
                 WriterLease.machine()
                         .apply(

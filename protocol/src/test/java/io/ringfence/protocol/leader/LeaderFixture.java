@@ -46,7 +46,7 @@ import java.util.Optional;
 public final class LeaderFixture {
     /** Batches of 3 entries, 2 appends in flight, 12 entries pending. */
     public static final LeaderSettings SETTINGS =
-            new LeaderSettings(1_000, 1_000, 100, 300, 50, 3, 2_048, 2, 12, 8_192, 1_024, 60_000);
+            new LeaderSettings(1_000, 1_000, 100, 300, 50, 3, 2_048, 2, 12, 8_192, 1_024);
 
     private LeaderRules rules;
     private LeaderState state;
@@ -100,8 +100,7 @@ public final class LeaderFixture {
     /** Sets the maximum number of appends in flight. */
     LeaderFixture withWindow(int window) {
         LeaderSettings wide =
-                new LeaderSettings(
-                        1_000, 1_000, 100, 300, 50, 3, 2_048, window, 12, 8_192, 1_024, 60_000);
+                new LeaderSettings(1_000, 1_000, 100, 300, 50, 3, 2_048, window, 12, 8_192, 1_024);
         state =
                 LeaderStateBuilder.builder(state)
                         .seat(new LeaderState.Seat(state.seat().roster(), R1, wide))

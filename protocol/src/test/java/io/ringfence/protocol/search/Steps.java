@@ -80,8 +80,7 @@ final class Steps {
         int batch = scenario.batchEntries;
         long tick = TICK_MILLIS;
         LeaderSettings settings =
-                new LeaderSettings(
-                        2_000, 2_000, tick, tick, tick, batch, 9_000, 2, 99, 90_000, 99, 60_000);
+                new LeaderSettings(2_000, 2_000, tick, tick, tick, batch, 9_000, 2, 99, 90_000, 99);
         return LeaderState.blank(scenario.roster(on), on, settings);
     }
 

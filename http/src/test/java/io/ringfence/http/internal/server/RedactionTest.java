@@ -22,7 +22,20 @@ class RedactionTest {
         return StatusJson.outboxes(
                 List.of(
                         new OutboxStatus(
-                                name, 1, 1, Optional.empty(), 1, true, 3, Optional.of(error))));
+                                name,
+                                1,
+                                1,
+                                Optional.empty(),
+                                1,
+                                true,
+                                3,
+                                Optional.of(error),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                0,
+                                Optional.empty(),
+                                0)));
     }
 
     @Test

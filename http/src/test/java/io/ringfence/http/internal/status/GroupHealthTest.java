@@ -77,6 +77,8 @@ class GroupHealthTest {
                 Optional.of(0),
                 Optional.of(stopped).filter(kind -> !kind.isEmpty()),
                 Optional.of(new OutboxStatus.Call("event 3/17.0", callMillis, callMillis > 0)),
+                0,
+                Optional.empty(),
                 0);
     }
 
@@ -95,9 +97,14 @@ class GroupHealthTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        2);
+                        2,
+                        Optional.empty(),
+                        0);
         assertHealth(
-                List.of(Replicas.with(R1, new EffectsStatus(0, 0, List.of(webhooks))), R2, R3),
+                List.of(
+                        Replicas.with(R1, new EffectsStatus(0, 0, List.of(webhooks), List.of())),
+                        R2,
+                        R3),
                 State.HEALTHY,
                 "Healthy: 3 of 3 replicas, 1 may fail. Warning: the outbox webhooks has 2 dead"
                         + " letters");
@@ -115,7 +122,7 @@ class GroupHealthTest {
 
         assertHealth(
                 List.of(
-                        Replicas.with(R1, new EffectsStatus(0, 0, outboxes)),
+                        Replicas.with(R1, new EffectsStatus(0, 0, outboxes, List.of())),
                         Replicas.with(R2, new EffectsStatus(0, 0, List.of(), tasks)),
                         R3),
                 State.DEGRADED,

@@ -38,7 +38,7 @@ class PartitionsStatusTest {
     }
 
     private static ReplicaStatus with(OutboxStatus... outboxes) {
-        return Replicas.with(LEADER, new EffectsStatus(0, 0, List.of(outboxes)));
+        return Replicas.with(LEADER, new EffectsStatus(0, 0, List.of(outboxes), List.of()));
     }
 
     private static OutboxStatus failing(String name, long ageMillis, Optional<String> stopped) {
@@ -53,6 +53,8 @@ class PartitionsStatusTest {
                 Optional.of("refused"),
                 Optional.empty(),
                 stopped,
+                Optional.empty(),
+                0,
                 Optional.empty(),
                 0);
     }
@@ -220,7 +222,7 @@ class PartitionsStatusTest {
         Failover failover = new Failover(lost, 5, Map.of(), atMillis);
         return Replicas.with(
                 Replicas.leader("r1", Optional.of(failover)),
-                new EffectsStatus(timers, atMillis, List.of()));
+                new EffectsStatus(timers, atMillis, List.of(), List.of()));
     }
 
     @Test

@@ -29,7 +29,10 @@ class ReleaseJsonTest {
                         3,
                         shape,
                         "",
-                        false));
+                        false,
+                        false,
+                        List.of(),
+                        List.of()));
     }
 
     @Test

@@ -36,20 +36,25 @@ class StatusJsonTest {
                 0,
                 lastFailover,
                 true,
-                0);
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test
-    @SuppressWarnings("deprecation") // earlier builds report these phases
     void theLastFailoverIsShownByItsPhasesInTheirOrder() {
         Map<Phase, Long> millis =
-                Map.of(Phase.SERVING, 251L, Phase.DETECTED, 0L, Phase.DECIDED, 12L);
+                Map.of(Phase.SERVING, 251L, Phase.DETECTED, 0L, Phase.PROBED, 12L);
         Object shown =
-                StatusJson.of(status(Optional.of(new Failover("r3", 4, millis))))
+                StatusJson.of(status(Optional.of(new Failover("r3", 4, millis, 0))))
                         .get("lastFailover");
         assertThat(shown.toString())
                 .isEqualTo(
-                        "{lost=r3, epoch=4, millis={detected=0, decided=12, serving=251},"
+                        "{lost=r3, epoch=4, millis={detected=0, probed=12, serving=251},"
                                 + " servedAtMillis=0}");
     }
 
