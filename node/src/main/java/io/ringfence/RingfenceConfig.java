@@ -30,17 +30,16 @@ public final class RingfenceConfig {
     /** The cluster role of a node that hosts a replica, unless that replica is read-only. */
     public static final String ROLE = Rosters.ROLE;
 
-    /** The cluster role of nodes whose release can close sessions. */
-    public static final String ENDS_SESSIONS = ROLE + "-ends-sessions";
-
     /** The cluster role of nodes whose replica joins a group that exists. */
     public static final String JOINS = ROLE + "-joins";
 
-    /** The cluster role of nodes whose release supports transactions. */
-    public static final String TRANSACTS = ROLE + "-transacts";
-
-    /** The cluster role of nodes whose release transfers leadership without leaving. */
-    public static final String MOVES_LEADERS = ROLE + "-moves-leaders";
+    /** Nodes of {@code abdd78a3} use a feature only with the nodes that have its role. */
+    private static final List<String> FEATURES =
+            List.of(
+                    ROLE + "-ends-sessions",
+                    ROLE + "-transacts",
+                    ROLE + "-moves-leaders",
+                    Rosters.IDENTIFIES);
 
     private static final String REPLICA = ROLE + "-replica-";
 
@@ -138,14 +137,8 @@ public final class RingfenceConfig {
                             + " for example with the JVM option -Dringfence.replica=r1");
         }
         List<String> roles = new ArrayList<>(config.getStringList(ROLES));
-        List<String> ours =
-                new ArrayList<>(
-                        List.of(
-                                roleOf(ReplicaId.of(replica)),
-                                ENDS_SESSIONS,
-                                TRANSACTS,
-                                MOVES_LEADERS,
-                                Rosters.IDENTIFIES));
+        List<String> ours = new ArrayList<>(FEATURES);
+        ours.add(0, roleOf(ReplicaId.of(replica)));
         if (!Rosters.isReader(config)) ours.add(0, ROLE);
         if (Rosters.mayJoin(config)) ours.add(JOINS);
         for (String role : ours) {

@@ -97,9 +97,9 @@ class ReaderTest {
                 .containsExactlyElementsOf(
                         List.of(
                                 "ringfence-replica-r4",
-                                RingfenceConfig.ENDS_SESSIONS,
-                                RingfenceConfig.TRANSACTS,
-                                RingfenceConfig.MOVES_LEADERS,
+                                "ringfence-ends-sessions",
+                                "ringfence-transacts",
+                                "ringfence-moves-leaders",
                                 "ringfence-identifies",
                                 RingfenceConfig.JOINS));
     }

@@ -10,11 +10,7 @@ import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
-import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.InSession;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,45 +79,6 @@ class ServiceSessionsTest {
             assertThatThrownBy(refused::orElseThrow)
                     .hasMessageContaining("1 sessions are open")
                     .hasMessageContaining("share one");
-        }
-    }
-
-    /** A replica of an older version would not understand the entry. */
-    @Test
-    void noSessionIsClosedWhileAReplicaWasNotSeen() {
-        List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
-        try (Nodes all = new Nodes(disks)) {
-            assertThat(all.first().done("1")).isEqualTo(1);
-        }
-        try (Nodes two = new Nodes(disks.subList(0, 2))) {
-            GroupHandle<String, Long> group = two.first().group();
-            EntryId session = two.first().openSession();
-            done(group.closeSession(session, TestNode.TIMEOUT));
-            done(group.submit("1", new InSession(session, 1, 1), TestNode.TIMEOUT));
-        }
-    }
-
-    /** Starts those replicas of a group of three that have a disk here. */
-    private static final class Nodes implements AutoCloseable {
-        private static final String[] VOTERS = {"r1", "r2", "r3"};
-
-        private final List<TestNode> running = new ArrayList<>();
-
-        private Nodes(List<Disk> disks) {
-            for (Disk disk : disks) {
-                String replica = VOTERS[running.size()];
-                running.add(TestNode.start(replica, disk, new Counter(false), VOTERS));
-            }
-            running.forEach(node -> node.join(first()));
-        }
-
-        private TestNode first() {
-            return running.get(0);
-        }
-
-        @Override
-        public void close() {
-            TestNode.closeAll(running);
         }
     }
 }

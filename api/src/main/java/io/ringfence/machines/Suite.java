@@ -113,8 +113,8 @@ public final class Suite {
     }
 
     /**
-     * Marks a transaction as supported by every replica. A leader appends it in this form once it
-     * has checked the replicas' versions.
+     * Marks a transaction as supported by every replica. A leader appends it in this form, because
+     * stored logs may contain unmarked transactions that were rejected.
      *
      * @param transaction the encoded transaction
      */

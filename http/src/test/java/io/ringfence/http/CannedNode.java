@@ -71,7 +71,7 @@ final class CannedNode implements AutoCloseable {
             if (!each.reachable()) continue;
             List<NodeReport.Replica> own =
                     all.stream().map(p -> report(p, each.replica())).toList();
-            reports.put(each.replica(), new NodeReport("", 1 << 20, 1 << 30, 0, own, 0, true, ""));
+            reports.put(each.replica(), new NodeReport("", 1 << 20, 1 << 30, 0, own, 0, ""));
         }
         Row row = new Row(List.copyOf(hosts.keySet()), Optional.empty(), true, 0, 0);
         Placement table =

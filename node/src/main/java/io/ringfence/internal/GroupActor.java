@@ -63,9 +63,7 @@ import io.ringfence.internal.request.StatusActor;
 import io.ringfence.internal.request.WatchersActor;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.ReplicaId;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -77,9 +75,6 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     private final GroupContext shared;
     private final HostedGroups hosted;
     private boolean stopped;
-
-    // Replicas whose release can close sessions. Never shrinks, because nodes are not downgraded.
-    private final Set<ReplicaId> canCloseSessions = new HashSet<>();
     private final Refs refs;
     private final GroupShutdown shutdown;
 
@@ -196,7 +191,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         boolean leads = shared.published().fence().isPresent();
         return shared.identity()
                 .claims(shared.group())
-                .map(claims -> new ClientWire.Connected(gateway, true, leads, claims));
+                .map(claims -> new ClientWire.Connected(gateway, leads, claims));
     }
 
     private static void subscribe(ActorContext<GroupActorMessage> context) {
@@ -297,14 +292,6 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     private Behavior<GroupActorMessage> onMemberArrived(MemberArrived m) {
         Optional<ReplicaId> replica = RingfenceConfig.replicaOf(m.member().getRoles());
         if (replica.isPresent()) refs.leadership().tell(new LeaderManagerMessage.NodeJoined());
-        if (m.member().hasRole(RingfenceConfig.TRANSACTS)) {
-            replica.ifPresent(shared.published().laterCommands()::markSupportedBy);
-        }
-        if (!m.member().hasRole(RingfenceConfig.ENDS_SESSIONS)) return this;
-        canCloseSessions.addAll(replica.stream().toList());
-        if (canCloseSessions.containsAll(shared.roster().voters())) {
-            shared.published().markAllCanCloseSessions();
-        }
         return this;
     }
 

@@ -24,8 +24,6 @@ import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityStorage;
 import io.ringfence.entity.internal.store.EntityDirectory;
-import io.ringfence.internal.compat.LaterCommands;
-import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.internal.config.GroupValidator;
 import io.ringfence.internal.config.Groups;
@@ -435,9 +433,7 @@ public final class NodeGroups {
                                     ::remainingSeconds);
             HeapGauges.register(own, NodeHeap.of(system)::reading, NodeDisk.of(system)::level);
         }
-        LaterCommands laterCommands = LaterCommands.of(machine);
-        laterCommands.markSupportedBy(settings.replica());
-        PublishedState published = new PublishedState(laterCommands);
+        PublishedState published = new PublishedState();
         MeterFactory meters = own.with("group", roster.group());
         StateGauges.register(meters, published);
         StateGauges.register(meters, storage);
@@ -497,8 +493,6 @@ public final class NodeGroups {
 
     private <S, C, R> LocalGroupHandle<C, R> start(
             StateMachine<S, C, R> stateMachine, GroupContext shared) {
-        // First, because a replica that refuses its data ends the actor system.
-        SingletonPlaceholder.start(system, shared.group());
         LocalGroupHandle<C, R> handle =
                 spawn(stateMachine, shared, GroupNodes.nameOf(shared.group()));
         // A node that does not vote in a placement table can still lead other groups.

@@ -8,7 +8,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,7 @@ class GoneNodeTest {
             TestProbe<ClientWire.ToNode> first = member.gateway();
             TestProbe<ClientWire.ToNode> second = member.gateway();
             ClientWire.Connected here =
-                    new ClientWire.Connected(first.getRef(), true, true, List.of());
+                    new ClientWire.Connected(first.getRef(), true, HostingMember.CLAIMS);
             ActorRef<ClientWire.ToService> service = member.connecting().replyTo();
             service.tell(here);
             CompletableFuture<Outcome<Payload>> lost = member.ask(HostingMember.COMMAND);
@@ -30,7 +29,7 @@ class GoneNodeTest {
             assertThat(lost.join()).isInstanceOf(Outcome.Unknown.class);
             CompletableFuture<Outcome<Payload>> outcome = member.ask(HostingMember.COMMAND);
             service.tell(here);
-            service.tell(new ClientWire.Connected(second.getRef(), true, true, List.of()));
+            service.tell(new ClientWire.Connected(second.getRef(), true, HostingMember.CLAIMS));
 
             long id = second.expectMessageClass(ClientWire.Request.class).id();
             Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
@@ -46,7 +45,7 @@ class GoneNodeTest {
             TestProbe<ClientWire.ToNode> gateway = member.gateway();
             member.connecting()
                     .replyTo()
-                    .tell(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
+                    .tell(new ClientWire.Connected(gateway.getRef(), true, HostingMember.CLAIMS));
             member.ask(HostingMember.COMMAND);
             gateway.expectMessageClass(ClientWire.Request.class);
         }

@@ -17,13 +17,17 @@ import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.machines.Registry;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.identity.GroupIdentity;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A cluster member with a service on it. The test plays the group's gateway. */
 final class HostingMember implements AutoCloseable {
     static final Operation COMMAND = new Operation.Command(Payload.EMPTY);
     private static final String GROUP = "g";
+    static final List<ClientWire.Claim> CLAIMS =
+            List.of(new ClientWire.Claim(GROUP, GroupIdentity.NONE));
 
     /** Stops at once, without leaving its cluster. */
     private static final Config MEMBER =

@@ -95,23 +95,11 @@ class ReplacedGroupTest {
     }
 
     @Test
-    void aNodeOfAnOlderVersionIsRecognizedByItsEpochs() {
-        announce(first, true, "5000000/b");
+    void aNodeOfAnOutdatedBuildIsNotUsed() {
+        announce(first, false, "0/a");
         service.tell(connected(second, true, List.of()));
+
         assertThat(ask(first, LATE)).isInstanceOf(Outcome.Done.class);
-        CompletableFuture<Outcome<Payload>> lost = member.ask(HostingMember.COMMAND);
-        first.expectMessageClass(ClientWire.Request.class);
-        first.stop();
-        assertThat(lost.join()).isInstanceOf(Outcome.Unknown.class);
-
-        service.tell(connected(second, true, List.of()));
-        CompletableFuture<Outcome<Payload>> outcome = member.ask(HostingMember.COMMAND);
-        respond(second, EntryId.of(3, 7));
-        TestProbe<ClientWire.ToNode> third = member.gateway();
-        announce(third, true, "5000000/b");
-        respond(third, LATE);
-
-        assertThat(outcome.join()).isEqualTo(new Outcome.Done<>(Payload.EMPTY, LATE));
     }
 
     private Outcome<Payload> ask(TestProbe<ClientWire.ToNode> expected, EntryId at) {
@@ -131,7 +119,7 @@ class ReplacedGroupTest {
 
     private static ClientWire.Connected connected(
             TestProbe<ClientWire.ToNode> gateway, boolean leads, List<ClientWire.Claim> claims) {
-        return new ClientWire.Connected(gateway.getRef(), true, leads, claims);
+        return new ClientWire.Connected(gateway.getRef(), leads, claims);
     }
 
     private static ClientWire.Claim claim(String group, String identity) {

@@ -11,7 +11,6 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +25,7 @@ class SuspectedNodeTest {
     @BeforeEach
     void connect() {
         service = member.connecting().replyTo();
-        service.tell(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
+        service.tell(new ClientWire.Connected(gateway.getRef(), true, HostingMember.CLAIMS));
     }
 
     @AfterEach
@@ -57,7 +56,7 @@ class SuspectedNodeTest {
     void aSuspectThatIsAliveCompletesItsRequests() {
         CompletableFuture<Outcome<Payload>> write = member.ask(HostingMember.COMMAND);
         long id = gateway.expectMessageClass(ClientWire.Request.class).id();
-        suspect().tell(new ClientWire.Connected(gateway.getRef(), true, false, List.of()));
+        suspect().tell(new ClientWire.Connected(gateway.getRef(), false, HostingMember.CLAIMS));
         // The next request goes to that node again.
         member.ask(HostingMember.COMMAND);
         gateway.expectMessageClass(ClientWire.Request.class);
@@ -72,9 +71,9 @@ class SuspectedNodeTest {
         long id = gateway.expectMessageClass(ClientWire.Request.class).id();
         ActorRef<ClientWire.ToService> answer = suspect();
         // A message that the node sent before it exited does not prove that it is alive.
-        service.tell(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
+        service.tell(new ClientWire.Connected(gateway.getRef(), true, HostingMember.CLAIMS));
         TestProbe<ClientWire.ToNode> next = member.gateway();
-        answer.tell(new ClientWire.Connected(next.getRef(), true, false, List.of()));
+        answer.tell(new ClientWire.Connected(next.getRef(), false, HostingMember.CLAIMS));
         assertThat(next.expectMessageClass(ClientWire.Request.class).id()).isEqualTo(id);
         gateway.expectNoMessage(Duration.ofMillis(100));
     }
@@ -82,7 +81,7 @@ class SuspectedNodeTest {
     /** A new process at that address would not know the service, and would not notify it. */
     @Test
     void anIdleServiceReconnectsToANodeThatWasReportedDead() {
-        suspect().tell(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
+        suspect().tell(new ClientWire.Connected(gateway.getRef(), true, HostingMember.CLAIMS));
         long before;
         long last = System.nanoTime();
         do {

@@ -10,7 +10,7 @@ public final class Rosters {
     /** See {@code RingfenceConfig.ROLE}. */
     public static final String ROLE = "ringfence";
 
-    /** The cluster role of nodes whose release tells others the identities of its groups. */
+    /** The cluster role of every node with a replica, except in builds before {@code abdd78a3}. */
     public static final String IDENTIFIES = ROLE + "-identifies";
 
     private static final String JOIN = "ringfence.join";

@@ -32,12 +32,6 @@ public record KnownMembers(Roster roster, ReplicaId replica, PublishedState publ
                                                         s.log().memberHistory().members(founding)));
     }
 
-    /** Whether the membership has changed since the bootstrap. */
-    public boolean haveChanged() {
-        return state().flatMap(s -> s.founding().flatMap(s.log().memberHistory()::namedMembers))
-                .isPresent();
-    }
-
     /** The initial voters. Some may have been removed since. */
     public SortedSet<ReplicaId> initialVoters() {
         SortedSet<ReplicaId> initial = new TreeSet<>(roster.voters());

@@ -3,7 +3,9 @@ package io.ringfence.internal.context;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.MutationGuard;
+import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.log.SpeculativeState;
@@ -23,16 +25,19 @@ public final class LeaderDecisions {
 
     private final MutationGuard guard;
     private final Optional<SpeculativeState> fixedState;
+    private final boolean hasTransactions;
     private final AtomicReference<Computed> computed = new AtomicReference<>();
 
-    private LeaderDecisions(MutationGuard guard, Optional<SpeculativeState> fixedState) {
+    private LeaderDecisions(
+            MutationGuard guard, Optional<SpeculativeState> fixedState, boolean hasTransactions) {
         this.guard = guard;
+        this.hasTransactions = hasTransactions;
         this.fixedState = fixedState;
     }
 
     /** For a group whose leader does not decode commands. */
     public static LeaderDecisions none() {
-        return fixed(SpeculativeState.COMMANDS);
+        return fixed(SpeculativeState.COMMANDS, false);
     }
 
     public static LeaderDecisions of(
@@ -41,12 +46,22 @@ public final class LeaderDecisions {
             MachineErrors errors,
             PublishedState published) {
         return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
-                ? new LeaderDecisions(sourced.guard(true), Optional.empty())
-                : fixed(new CommandDecoder(machine, types, TypeReaders.NONE, errors, published));
+                ? new LeaderDecisions(sourced.guard(true), Optional.empty(), false)
+                : fixed(
+                        new CommandDecoder(machine, types, TypeReaders.NONE, errors, published),
+                        Suite.isMachine(machine));
     }
 
-    private static LeaderDecisions fixed(SpeculativeState state) {
-        return new LeaderDecisions(new MutationGuard(true, false), Optional.of(state));
+    private static LeaderDecisions fixed(SpeculativeState state, boolean hasTransactions) {
+        return new LeaderDecisions(
+                new MutationGuard(true, false), Optional.of(state), hasTransactions);
+    }
+
+    /** The command as the leader appends it: see {@link Suite#knownToAll}. */
+    public Payload marked(Payload command) {
+        return hasTransactions && Suite.isTransaction(command)
+                ? Suite.knownToAll(command)
+                : command;
     }
 
     /** For an event-sourced state machine. It outlasts the epochs of this node. */

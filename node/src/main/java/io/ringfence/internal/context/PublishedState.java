@@ -2,7 +2,6 @@ package io.ringfence.internal.context;
 
 import io.ringfence.Failover;
 import io.ringfence.SnapshotFailure;
-import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
@@ -52,27 +51,13 @@ public final class PublishedState {
     private volatile Optional<Failover> lastFailover = Optional.empty();
     private volatile Optional<SnapshotFailure> snapshotFailure = Optional.empty();
     private volatile List<String> clockWarnings = List.of();
-    private volatile boolean allCanCloseSessions;
     private volatile long purgedEvent;
     private volatile Runnable onHalt = () -> {};
-    private final LaterCommands laterCommands;
     private final ReplicaIdentity identity = new ReplicaIdentity();
     private final OverdueTasks overdueTasks = new OverdueTasks();
     private final List<Runnable> fenceListeners = new CopyOnWriteArrayList<>();
 
     private final Set<ReplicaId> handOvers = ConcurrentHashMap.newKeySet();
-
-    public PublishedState() {
-        this(LaterCommands.none());
-    }
-
-    public PublishedState(LaterCommands laterCommands) {
-        this.laterCommands = laterCommands;
-    }
-
-    public LaterCommands laterCommands() {
-        return laterCommands;
-    }
 
     /** Empty until the replica has replayed its journal. */
     public Optional<View> replica() {
@@ -254,15 +239,6 @@ public final class PublishedState {
 
     public OverdueTasks overdueTasks() {
         return overdueTasks;
-    }
-
-    /** Whether every replica has been seen on a release that can close sessions. */
-    public boolean allCanCloseSessions() {
-        return allCanCloseSessions;
-    }
-
-    public void markAllCanCloseSessions() {
-        allCanCloseSessions = true;
     }
 
     /** The last failover to this node. */

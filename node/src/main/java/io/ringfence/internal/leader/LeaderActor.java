@@ -186,7 +186,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(LeaderMessage.EntitiesLoaded.class, m -> onEntitiesLoaded())
                 .onMessage(Request.class, this::onRequest)
                 .onMessage(QueryAnswered.class, this::onQueryAnswered)
-                .onMessage(Batch.class, this::onBatch)
+                .onMessage(Batch.class, m -> take(m.requests()))
                 .onMessage(LocalReplicaFailed.class, m -> onLocalReplicaFailed(m.failure()))
                 .onMessage(StateTaken.class, m -> decide(m.state()))
                 .onMessage(Wake.class, m -> onWake())
@@ -338,11 +338,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return take(List.of(m));
     }
 
-    private Behavior<LeaderMessage> onBatch(Batch m) {
-        if (m.acceptsBatchedResponses()) responses.enableBatching(m.requests().get(0).replyTo());
-        return take(m.requests());
-    }
-
     /** Numbers the requests, and passes them to the rules. */
     private Behavior<LeaderMessage> take(List<Request> all) {
         List<Message> messages = new ArrayList<>(all.size());
@@ -482,7 +477,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     private Behavior<LeaderMessage> onMembership(Membership m) {
         groupNodes = GroupNodes.of(m.state(), getContext().getSystem(), shared);
-        responses.resetBatching();
         drain.onMembershipChanged(groupNodes);
         announce(state.serving());
         return decide(replicasPresent());

@@ -247,9 +247,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeaderManagerMess
         if (lastLeader.filter(other::equals).isEmpty() || localLeader.equals(lastLeader)) {
             return this;
         }
-        // Earlier releases run their leader in a singleton, and name no successor.
-        boolean namesSuccessor = other.path().parent().name().equals(GroupNodes.SUCCESSION);
-        return decide(new ManagerMessage.RemoteLeaderStopped(namesSuccessor));
+        return decide(new ManagerMessage.RemoteLeaderStopped(true));
     }
 
     private Behavior<LeaderManagerMessage> onLocalLeaderStopped() {

@@ -32,9 +32,6 @@ final class NoSuccessor {
     private static String obstacle(ReplicaId other, LeaderState state, GroupNodes groupNodes) {
         if (!groupNodes.reachable().contains(other)) return other + ": its node is unreachable";
         if (groupNodes.leaving().contains(other)) return other + ": its node is leaving";
-        if (!groupNodes.successors().contains(other)) {
-            return Transfers.earlierVersion(other);
-        }
         return Successors.obstacle(state, other).orElse(other + ": it can lead");
     }
 }

@@ -16,10 +16,7 @@ final class Proposals {
     /** {@code number} identifies the request within the leader. */
     static Message of(Operation operation, long number, GroupContext shared) {
         if (operation instanceof Operation.Command m) {
-            Payload command =
-                    shared.published()
-                            .laterCommands()
-                            .marked(m.payload(), shared.members()::replicas);
+            Payload command = shared.decisions().marked(m.payload());
             return new Local.Propose(number, command, m.session(), m.metadata());
         }
         if (operation instanceof Operation.Acknowledge m) {
@@ -38,14 +35,11 @@ final class Proposals {
         if (operation instanceof Operation.ChangeMembers m) {
             return MembersFormat.change(number, m.payload());
         }
-        // Every release that can change the membership can also close sessions.
-        boolean known = shared.published().allCanCloseSessions() || shared.members().haveChanged();
         if (operation instanceof Operation.OpenSession) {
-            return new Local.OpenSession(number, shared.settings().sessions(), known);
+            return new Local.OpenSession(number, shared.settings().sessions(), true);
         }
         if (operation instanceof Operation.CloseSession m) {
-            // Until every replica supports such entries, the session expires by its TTL instead.
-            return known ? new Local.CloseSession(number, m.id()) : new Local.Read(number);
+            return new Local.CloseSession(number, m.id());
         }
         throw new AssertionError("no message for " + operation);
     }

@@ -7,33 +7,19 @@ import io.ringfence.api.internal.client.RequestBatches;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Payload;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Collects a leader's responses while it handles a message, and sends one batch per router. */
 final class ResponseBatches {
     private final Map<ActorRef<RouterMessage>, List<RouterMessage.Settled>> waiting =
             new LinkedHashMap<>();
 
-    /** Remote routers that accept batched responses. Earlier releases do not. */
-    private final Set<ActorRef<RouterMessage>> batchingRouters = new HashSet<>();
-
     private final Backlogs backlogs;
 
     ResponseBatches(Backlogs backlogs) {
         this.backlogs = backlogs;
-    }
-
-    void enableBatching(ActorRef<RouterMessage> router) {
-        batchingRouters.add(router);
-    }
-
-    /** Remote routers get single responses until they announce support for batches again. */
-    void resetBatching() {
-        batchingRouters.clear();
     }
 
     void add(Requests.Caller caller, Outcome<Payload> outcome) {
@@ -55,8 +41,8 @@ final class ResponseBatches {
 
     private void send(ActorRef<RouterMessage> router, List<RouterMessage.Settled> responses) {
         boolean local = !router.path().address().hasGlobalScope();
-        if (responses.size() == 1 || !(local || batchingRouters.contains(router))) {
-            responses.forEach(router::tell);
+        if (responses.size() == 1) {
+            router.tell(responses.get(0));
         } else if (local) {
             router.tell(new RouterMessage.SettledAll(responses));
         } else {

@@ -52,18 +52,9 @@ final class Transfers {
             reject(m, "the node of " + m.to() + " is unreachable");
         } else if (groupNodes.leaving().contains(m.to())) {
             reject(m, "the node of " + m.to() + " is leaving the cluster: choose another voter");
-        } else if (!groupNodes.successors().contains(m.to())) {
-            reject(m, earlierVersion(m.to()));
         } else {
             groupNodes.node(m.to()).orElseThrow().leadership().tell(m);
         }
-    }
-
-    static String earlierVersion(ReplicaId replica) {
-        return "the node of "
-                + replica
-                + " runs an earlier release that does not support leadership transfer: upgrade it"
-                + " first";
     }
 
     static void reject(Transfer m, String reason) {
@@ -93,12 +84,6 @@ final class Transfers {
         GroupNodes groupNodes = GroupNodes.of(system, shared);
         Optional<GroupNodes.Node> node = groupNodes.node(leader);
         if (node.isEmpty()) return;
-        boolean moves =
-                groupNodes.successors().contains(leader) || groupNodes.leaving().contains(leader);
-        if (!moves && groupNodes.reachable().contains(leader)) {
-            completeAll(rejected(earlierVersion(leader)));
-            return;
-        }
         node.get()
                 .leadership()
                 .tell(

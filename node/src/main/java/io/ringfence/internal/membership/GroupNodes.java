@@ -36,8 +36,7 @@ import java.util.TreeSet;
  * names its replica, and the actors have the same paths everywhere. The nodes of other groups of
  * that name are left out. Immutable.
  *
- * @param successors the replicas whose nodes can take over: reachable, not leaving, and of a recent
- *     release
+ * @param successors the replicas whose nodes can take over: reachable, and not leaving
  * @param leaving the replicas whose nodes are reachable, and are leaving the cluster
  */
 public record GroupNodes(
@@ -130,7 +129,7 @@ public record GroupNodes(
             if (unreachable.contains(member.get())) continue;
             reachable.add(replica);
             if (LEAVING.contains(member.get().status())) leaving.add(replica);
-            else if (member.get().hasRole(RingfenceConfig.MOVES_LEADERS)) successors.add(replica);
+            else successors.add(replica);
         }
         return new GroupNodes(nodes, reachable, alive, successors, leaving);
     }

@@ -1,6 +1,7 @@
 package io.ringfence.internal.membership;
 
 import akka.cluster.UniqueAddress;
+import io.ringfence.api.internal.client.KnownGroups;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.context.ReplicaIdentity.Stranger;
 import io.ringfence.internal.context.ReplicaIdentity.Verdict;
@@ -23,12 +24,14 @@ import java.util.stream.Stream;
  *
  * @param own the replicas on this node, by their group
  * @param described what this node says of those that have read their journals
+ * @param outdated the members whose build is too old for a rolling upgrade
  */
 record Namesakes(
         ReplicaId here,
         Map<String, ReplicaIdentity> own,
         Map<String, Precedence.Replica> described,
-        Collection<Peer> peers) {
+        Collection<Peer> peers,
+        Collection<Peer> outdated) {
     /**
      * What another node has said of its replicas.
      *
@@ -70,6 +73,20 @@ record Namesakes(
             waits |= decision == Decision.WAIT;
             if (decision == Decision.STOP && whyStopped.isEmpty()) {
                 whyStopped = Optional.of(whyStopped(each));
+            }
+        }
+        // Only a node that is starting gives way, so that one outdated node cannot stop a group.
+        boolean starts = table.isEmpty() && !own.get(group).verdict().compared();
+        for (Peer each : outdated) {
+            strangers.add(each.member());
+            present.add(each.member());
+            if (starts && each.reachable() && whyStopped.isEmpty()) {
+                whyStopped =
+                        Optional.of(
+                                here
+                                        + " stops, because the node "
+                                        + each.name()
+                                        + KnownGroups.OUTDATED);
             }
         }
         return new Verdict(

@@ -108,6 +108,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     private final Map<UniqueAddress, Link> links = new HashMap<>();
     private final Map<UniqueAddress, Namesakes.Peer> departed = new HashMap<>();
     private Map<UniqueAddress, Member> members = Map.of();
+    private Set<Member> outdated = Set.of();
     private Set<Member> unreachable = Set.of();
     private List<Precedence.Activity> announced = List.of();
     private boolean joined;
@@ -210,11 +211,17 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
 
     private Behavior<Command> onMembers(Members m) {
         Map<UniqueAddress, Member> now = new HashMap<>();
+        Set<Member> old = new HashSet<>();
         for (Member member : m.state().getMembers()) {
-            boolean down = member.status().equals(MemberStatus.down());
-            if (down || !member.hasRole(Rosters.IDENTIFIES)) continue;
-            now.put(member.uniqueAddress(), member);
+            if (member.status().equals(MemberStatus.down())) continue;
+            if (member.hasRole(Rosters.IDENTIFIES)) {
+                now.put(member.uniqueAddress(), member);
+            } else if (RingfenceConfig.replicaOf(member.getRoles()).isPresent()) {
+                old.add(member);
+                if (!outdated.contains(member)) logOutdated(member);
+            }
         }
+        outdated = old;
         joined |= isMember(m.state());
         now.remove(cluster.selfMember().uniqueAddress());
         Namesakes before = namesakes();
@@ -228,6 +235,21 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
         links.keySet().retainAll(now.keySet());
         now.keySet().forEach(member -> links.computeIfAbsent(member, any -> new Link()));
         return compare();
+    }
+
+    private void logOutdated(Member member) {
+        getContext()
+                .getLog()
+                .warn(
+                        "the node {} is ignored, because it{}",
+                        asOutdated(member).name(),
+                        KnownGroups.OUTDATED);
+    }
+
+    private Namesakes.Peer asOutdated(Member member) {
+        ReplicaId replica = RingfenceConfig.replicaOf(member.getRoles()).orElseThrow();
+        return new Namesakes.Peer(
+                member.uniqueAddress(), replica, Map.of(), true, isReachable(member));
     }
 
     private boolean isMember(CurrentClusterState state) {
@@ -438,6 +460,11 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
         }
         Map<String, ReplicaIdentity> identities = new TreeMap<>();
         own.forEach((group, shared) -> identities.put(group, shared.identity()));
-        return new Namesakes(here, identities, describe().groups(), peers);
+        return new Namesakes(
+                here,
+                identities,
+                describe().groups(),
+                peers,
+                outdated.stream().map(this::asOutdated).toList());
     }
 }

@@ -22,18 +22,8 @@ public interface LeaderMessage {
     record Request(long id, ActorRef<RouterMessage> replyTo, Operation operation)
             implements LeaderMessage, Wire {}
 
-    /**
-     * Requests that were waiting at one node, in order.
-     *
-     * @param acceptsBatchedResponses whether the router accepts batched responses; earlier releases
-     *     do not
-     */
-    record Batch(List<Request> requests, boolean acceptsBatchedResponses)
-            implements LeaderMessage, Wire {
-        public Batch(List<Request> requests) {
-            this(requests, true);
-        }
-    }
+    /** Requests that were waiting at one node, in order. */
+    record Batch(List<Request> requests) implements LeaderMessage, Wire {}
 
     /**
      * The result of one of the leader's entries.

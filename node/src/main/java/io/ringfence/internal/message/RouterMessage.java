@@ -31,27 +31,11 @@ public interface RouterMessage {
      * A leader's announcement.
      *
      * @param epoch the last epoch that a quorum granted to the leader
-     * @param acceptsBatches whether the leader accepts batches; earlier releases do not
      * @param draining whether it is draining, and waits for {@link LeaderMessage.NothingFollows}
-     * @param supportsMemberChanges whether it supports membership changes; earlier releases do not
      */
     record ServingChanged(
-            Term epoch,
-            ServingState serving,
-            ActorRef<LeaderMessage> leader,
-            boolean acceptsBatches,
-            boolean draining,
-            boolean supportsMemberChanges,
-            boolean supportsActivation)
-            implements RouterMessage, Wire {
-        public ServingChanged(
-                Term epoch,
-                ServingState serving,
-                ActorRef<LeaderMessage> leader,
-                boolean lastCall) {
-            this(epoch, serving, leader, true, lastCall, true, true);
-        }
-    }
+            Term epoch, ServingState serving, ActorRef<LeaderMessage> leader, boolean draining)
+            implements RouterMessage, Wire {}
 
     /** The replica on this node heard from a leader of that epoch. */
     record LeaderLearnt(Term epoch, ActorRef<LeaderMessage> leader) implements RouterMessage {}

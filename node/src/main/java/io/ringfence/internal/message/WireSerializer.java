@@ -65,7 +65,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     entry(LeaderManagerMessage.Transfer.class, "W1:Transfer"),
                     entry(LeaderManagerMessage.Transferred.class, "W1:Transferred"));
 
-    /** The operations that a leader serves. Earlier releases know two of them under other names. */
+    /** The operations that a leader serves. Two pairs share a manifest. */
     private static final Map<Class<? extends Operation>, String> OPERATIONS =
             Map.ofEntries(
                     entry(Operation.Acknowledge.class, "W1:Acknowledge"),
@@ -120,7 +120,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof Request m) return builder(m).build().toByteArray();
         if (message instanceof LeaderMessage.Batch m) {
-            return RequestBatches.encode(m.requests(), m.acceptsBatchedResponses(), this);
+            return RequestBatches.encode(m.requests(), this);
         }
         if (message instanceof LeaderMessage.NothingFollows m) {
             return WireProto.NothingFollows.newBuilder()
@@ -200,7 +200,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case "W1:StepDown" -> order(bytes, new Operation.StepDown());
             case "W1:Confirm" -> order(bytes, new Operation.Confirm());
             case "W1:Bundle" ->
-                    RequestBatches.decode(bytes, this, Request.class, LeaderMessage.Batch::new);
+                    new LeaderMessage.Batch(RequestBatches.decode(bytes, this, Request.class));
             case "W1:NothingFollows" -> nothingFollows(WireProto.NothingFollows.parseFrom(bytes));
             case "W1:Settled" -> settled(WireProto.Settled.parseFrom(bytes));
             case "W1:SettledAll" -> settled(WireProto.SettledAll.parseFrom(bytes));
@@ -363,11 +363,11 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 .setEpoch(m.epoch().value())
                 .setServing(WatchFormat.record(m.serving()))
                 .setLeader(refs.text(m.leader()))
-                .setTakesBundles(m.acceptsBatches())
-                .setBundlesInOrder(m.acceptsBatches())
+                .setTakesBundles(true)
+                .setBundlesInOrder(true)
                 .setLastCall(m.draining())
-                .setChangesMembers(m.supportsMemberChanges())
-                .setActivates(m.supportsActivation())
+                .setChangesMembers(true)
+                .setActivates(true)
                 .build();
     }
 
@@ -377,10 +377,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 Term.of(r.getEpoch()),
                 WatchFormat.state(r.getServing()),
                 refs.ref(r.getLeader()),
-                r.getTakesBundles() && r.getBundlesInOrder(),
-                r.getLastCall(),
-                r.getChangesMembers(),
-                r.getActivates());
+                r.getLastCall());
     }
 
     private WireProto.Transfer record(LeaderManagerMessage.Transfer m) {

@@ -225,7 +225,6 @@ public final class NodePartitions<C, R> {
                         quietAt,
                         all,
                         measured.unmeasuredBytes(),
-                        true,
                         release),
                 urgent);
         reported = roles;

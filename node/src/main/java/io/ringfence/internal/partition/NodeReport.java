@@ -26,7 +26,6 @@ import java.util.TreeMap;
  *     entities is above a mark
  * @param quietAt the pause for which the node delivers no messages; 0 if it delivers
  * @param unmeasuredBytes the most that its heap has taken since it was measured
- * @param grows false for an earlier release, whose leaders cannot add a replica to a partition
  * @param release equal on nodes that run one release; null for an earlier build
  */
 public record NodeReport(
@@ -36,7 +35,6 @@ public record NodeReport(
         long quietAt,
         List<Replica> replicas,
         long unmeasuredBytes,
-        boolean grows,
         String release) {
     /** The role of a replica that has stopped, and is about to be deleted. */
     public static final String DELETING = "deleting";

@@ -3,7 +3,6 @@ package io.ringfence.internal.partition;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.ReadinessRules;
 import io.ringfence.protocol.partition.Room;
-import io.ringfence.protocol.partition.Row;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -184,14 +183,6 @@ public record PartitionsView(
                                                                 || leader(p)
                                                                         .equals(Optional.of(node)))
                                         .isPresent());
-    }
-
-    /** Whether the partition has to grow, but may have a leader that would move it instead. */
-    public boolean waitsForUpgrade(int partition) {
-        Row row = table.rows().get(partition);
-        return table.lacking(row) > 0
-                && row.nodes().stream().noneMatch(table::isDraining)
-                && row.nodes().stream().map(reports::get).anyMatch(r -> r != null && !r.grows());
     }
 
     /** A node that has just come may not have reported yet. */

@@ -14,11 +14,9 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Planner;
-import io.ringfence.protocol.partition.Room;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -92,10 +90,8 @@ final class PlannerActor {
                 now.table().nodes().keySet().stream()
                         .filter(node -> presence.isLost(node) || now.cannotReceive(node))
                         .collect(Collectors.toSet());
-        Room room = now.room();
-        BiPredicate<String, Integer> takes =
-                (node, p) -> room.fits(node, p) && !now.waitsForUpgrade(p);
-        Optional<PlacementChange> next = new Planner(now.table(), now.up(), lost, takes).next();
+        Optional<PlacementChange> next =
+                new Planner(now.table(), now.up(), lost, now.room()::fits).next();
         submitting = next.isPresent();
         next.ifPresent(
                 change ->

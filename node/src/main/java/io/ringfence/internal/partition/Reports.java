@@ -38,6 +38,11 @@ final class Reports {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Another release may report more fields, or fewer. */
+    /**
+     * A planner of {@code abdd78a3} adds no replica beside a node whose report lacks this field.
+     */
+    private static final String GROWS = "grows";
+
     private static final ObjectMapper JSON =
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -124,7 +129,10 @@ final class Reports {
     void publish(NodeReport own, boolean urgent) {
         all.put(here, new Signed(self.uniqueAddress(), own));
         String text =
-                JSON.<ObjectNode>valueToTree(own).put(IDENTITY, identity().toString()).toString();
+                JSON.<ObjectNode>valueToTree(own)
+                        .put(IDENTITY, identity().toString())
+                        .put(GROWS, true)
+                        .toString();
         if (text.equals(stored)) return;
         Replicator.WriteConsistency reach =
                 urgent ? new Replicator.WriteAll(WRITE_TIMEOUT) : Replicator.writeLocal();

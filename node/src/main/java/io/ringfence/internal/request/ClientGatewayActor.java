@@ -68,11 +68,9 @@ public final class ClientGatewayActor {
         } else if (message instanceof ClientWire.Batch m) {
             List<ClientRequest> requests = new ArrayList<>(m.requests().size());
             for (ClientWire.Request one : m.requests()) {
-                Consumer<ClientWire.Response> respond =
-                        m.acceptsResponseBatch()
-                                ? answer -> answers.add(one.replyTo(), answer)
-                                : answer -> one.replyTo().tell(answer);
-                requests.add(toClientRequest(one, respond, backlogs));
+                requests.add(
+                        toClientRequest(
+                                one, answer -> answers.add(one.replyTo(), answer), backlogs));
             }
             taker.accept(requests);
         }

@@ -12,14 +12,12 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.api.internal.client.PendingRequests;
 import io.ringfence.api.internal.client.RequestBatches;
-import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -38,7 +36,6 @@ import io.ringfence.internal.message.RouterMessage.Take;
 import io.ringfence.internal.message.RouterMessage.TakeAll;
 import io.ringfence.internal.message.RouterMessage.Wake;
 import io.ringfence.protocol.LeaderHint;
-import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.time.Duration;
@@ -77,30 +74,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private record StillEnded(String address) implements RouterMessage {}
 
     /** A leader's announcement: where it is, if anywhere, and whether it serves. */
-    private record Announcement(
-            Optional<ActorRef<LeaderMessage>> leader,
-            ServingState serving,
-            boolean acceptsBatches,
-            boolean supportsMemberChanges,
-            boolean supportsActivation) {
+    private record Announcement(Optional<ActorRef<LeaderMessage>> leader, ServingState serving) {
         static Announcement none(String reason) {
-            return new Announcement(
-                    Optional.empty(), new ServingState.NotServing(reason), false, false, false);
-        }
-
-        /** Why that leader would not understand the request. */
-        Optional<String> refusal(Operation operation) {
-            if (!supportsMemberChanges && operation.isAboutMembers()) {
-                return Optional.of(
-                        "the leader runs a release that does not support membership changes:"
-                                + " upgrade it");
-            }
-            if (!supportsActivation && operation instanceof Operation.Activate) {
-                return Optional.of(
-                        "nothing was activated, because the leader runs an earlier build of"
-                                + " Ringfence: upgrade all nodes first");
-            }
-            return Optional.empty();
+            return new Announcement(Optional.empty(), new ServingState.NotServing(reason));
         }
     }
 
@@ -235,16 +211,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             pendingRequests.holdBack();
             return this;
         }
-        for (var batch :
-                RequestBatches.of(
-                        pendingRequests.assignAllTo(leader), announcement.acceptsBatches())) {
-            Optional<String> refusal = announcement.refusal(batch.get(0).operation());
-            if (refusal.isPresent()) {
-                pendingRequests.settle(
-                        batch.get(0).id(),
-                        new Outcome.Rejected<>(new Rejection.Failed(refusal.get())));
-                continue;
-            }
+        for (var batch : RequestBatches.of(pendingRequests.assignAllTo(leader))) {
             List<LeaderMessage.Request> requests = batch.stream().map(this::request).toList();
             leader.tell(requests.size() == 1 ? requests.get(0) : new LeaderMessage.Batch(requests));
             backlogs.sent(leader, RequestBatches.bytes(batch));
@@ -300,13 +267,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     private Behavior<RouterMessage> onAnnouncement(ServingChanged m) {
-        Announcement announcement =
-                new Announcement(
-                        Optional.of(m.leader()),
-                        m.serving(),
-                        m.acceptsBatches(),
-                        m.supportsMemberChanges(),
-                        m.supportsActivation());
+        Announcement announcement = new Announcement(Optional.of(m.leader()), m.serving());
         LeaderHint<Announcement> next = hint.told(m.epoch(), announcement);
         if (next.word() == announcement) return follow(next);
         // A candidate's reason for not serving is only shown, and does not affect routing.
@@ -322,9 +283,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         }
         ServingState begins = new ServingState.NotServing("epoch " + m.epoch() + " begins");
         LeaderHint<Announcement> next =
-                hint.learnt(
-                        m.epoch(),
-                        new Announcement(Optional.of(m.leader()), begins, false, false, false));
+                hint.learnt(m.epoch(), new Announcement(Optional.of(m.leader()), begins));
         return next == hint ? this : follow(next);
     }
 

@@ -104,11 +104,8 @@ class LeaderManagerActorTest {
                 """
                         .formatted(DISK.name());
         String roles =
-                "akka.cluster { roles = [%s, %s, %s], downing-provider-class = \"\" }"
-                        .formatted(
-                                RingfenceConfig.roleOf(R2),
-                                RingfenceConfig.roleOf(R3),
-                                RingfenceConfig.MOVES_LEADERS);
+                "akka.cluster { roles = [%s, %s], downing-provider-class = \"\" }"
+                        .formatted(RingfenceConfig.roleOf(R2), RingfenceConfig.roleOf(R3));
         kit =
                 ActorTestKit.create(
                         "test",

@@ -1,6 +1,5 @@
 package io.ringfence.internal.leader;
 
-import static io.ringfence.internal.membership.ClusterStates.earlier;
 import static io.ringfence.internal.membership.ClusterStates.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,13 +61,11 @@ class NoSuccessorTest {
     void eachReplicaHasItsOwnReason() {
         assertThat(
                         reason(
-                                Roster.of("g", "r1", "r2", "r3", "r4"),
+                                Roster.of("g", "r1", "r2", "r3"),
                                 hosting("r1", 1, 1),
-                                earlier("r2", 2, 2),
-                                hosting("r4", 4, 4)))
+                                hosting("r3", 3, 3)))
                 .isEqualTo(
-                        "no other replica can lead: the node of r2 runs an earlier release that"
-                                + " does not support leadership transfer: upgrade it first; r3: its"
-                                + " node is unreachable; the leader does not serve yet");
+                        "no other replica can lead: r2: its node is unreachable; the leader does"
+                                + " not serve yet");
     }
 }

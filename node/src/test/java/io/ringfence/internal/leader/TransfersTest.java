@@ -57,19 +57,19 @@ class TransfersTest {
     }
 
     /** The node of r1, with that role in its cluster of one. */
-    private ActorTestKit node(String role) {
+    private ActorTestKit node() {
         ActorTestKit kit =
                 ActorTestKit.create(
                         "test",
                         ConfigFactory.parseString(
                                         """
                                         akka.actor.provider = cluster
-                                        akka.cluster.roles = [%s, %s]
+                                        akka.cluster.roles = [%s]
                                         akka.cluster.jmx.multi-mbeans-in-same-jvm = on
                                         akka.remote.artery.canonical.hostname = 127.0.0.1
                                         akka.remote.artery.canonical.port = 0
                                         """
-                                                .formatted(RingfenceConfig.roleOf(R1), role))
+                                                .formatted(RingfenceConfig.roleOf(R1)))
                                 .withFallback(ConfigFactory.load()));
         started = Optional.of(kit);
         Cluster cluster = Cluster.get(kit.system());
@@ -119,7 +119,7 @@ class TransfersTest {
 
     @Test
     void theLeaderIsAskedAgainUntilThisNodeLeads() {
-        ActorTestKit kit = node(RingfenceConfig.MOVES_LEADERS);
+        ActorTestKit kit = node();
         TestProbe<LeaderManagerMessage> manager = manager(kit);
         TestProbe<Transferred> asker = kit.createTestProbe();
         Transfers transfers = new Transfers(shared, kit.system());
@@ -139,7 +139,7 @@ class TransfersTest {
 
     @Test
     void aTransferThatTakesTooLongTimesOut() {
-        ActorTestKit kit = node(RingfenceConfig.MOVES_LEADERS);
+        ActorTestKit kit = node();
         TestProbe<Transferred> first = kit.createTestProbe();
         TestProbe<Transferred> second = kit.createTestProbe();
         Transfers transfers = new Transfers(shared, kit.system());
@@ -158,7 +158,7 @@ class TransfersTest {
 
     @Test
     void aRequestForAnotherNodeIsForwarded() {
-        ActorTestKit kit = node(RingfenceConfig.MOVES_LEADERS);
+        ActorTestKit kit = node();
         TestProbe<LeaderManagerMessage> manager = manager(kit);
         TestProbe<Transferred> asker = kit.createTestProbe();
         Transfers transfers = new Transfers(shared, kit.system());
@@ -166,21 +166,5 @@ class TransfersTest {
         manager.expectMessage(transfer(R1, asker));
         transfers.forward(transfer(ReplicaId.of("r3"), asker));
         assertThat(refusal(asker)).isEqualTo("the node of r3 is unreachable");
-    }
-
-    @Test
-    void anEarlierReleaseIsSentNoRequest() {
-        ActorTestKit kit = node(RingfenceConfig.TRANSACTS);
-        TestProbe<Transferred> asker = kit.createTestProbe();
-        Transfers transfers = new Transfers(shared, kit.system());
-        String reason =
-                "the node of r1 runs an earlier release that does not support leadership transfer:"
-                        + " upgrade it first";
-        transfers.forward(transfer(R1, asker));
-        assertThat(refusal(asker)).isEqualTo(reason);
-        transfers.add(transfer(R2, asker));
-        transfers.onCheck(Optional.empty(), Optional.of(R1));
-        assertThat(refusal(asker)).isEqualTo(reason);
-        assertThat(transfers.isBusy()).isFalse();
     }
 }

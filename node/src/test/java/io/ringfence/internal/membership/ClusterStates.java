@@ -21,20 +21,14 @@ import scala.jdk.javaapi.CollectionConverters;
 public final class ClusterStates {
     private ClusterStates() {}
 
-    /** A node of this release with that replica; the later a node joined, the higher its number. */
+    /** A node with that replica; the later a node joined, the higher its number. */
     public static Member hosting(String replica, int port, int number) {
-        return member(port, number, MemberStatus.up(), replica, RingfenceConfig.MOVES_LEADERS);
-    }
-
-    /** A node of a release without leadership transfer. */
-    public static Member earlier(String replica, int port, int number) {
         return member(port, number, MemberStatus.up(), replica);
     }
 
-    static Member member(
-            int port, int number, MemberStatus status, String replica, String... roles) {
+    static Member member(int port, int number, MemberStatus status, String replica) {
         Address address = new Address("akka", "test", "127.0.0.1", port);
-        Set<String> all = new java.util.TreeSet<>(List.of(roles));
+        Set<String> all = new java.util.TreeSet<>();
         all.add(RingfenceConfig.ROLE);
         all.add(RingfenceConfig.roleOf(ReplicaId.of(replica)));
         // Akka requires every member to belong to a data centre.

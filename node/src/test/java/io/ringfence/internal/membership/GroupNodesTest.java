@@ -1,6 +1,5 @@
 package io.ringfence.internal.membership;
 
-import static io.ringfence.internal.membership.ClusterStates.earlier;
 import static io.ringfence.internal.membership.ClusterStates.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +27,6 @@ class GroupNodesTest {
                             "ringfence.replica = r1, akka.actor.provider = local"));
     private static final ReplicaId R1 = ReplicaId.of("r1");
     private static final ReplicaId R2 = ReplicaId.of("r2");
-    private static final ReplicaId R3 = ReplicaId.of("r3");
 
     private final ActorTestKit kit = ActorTestKit.create("test", CONFIG);
     private final GroupContext shared =
@@ -51,13 +49,6 @@ class GroupNodesTest {
     }
 
     @Test
-    void aNodeOfAnEarlierReleaseIsNotASuccessor() {
-        GroupNodes nodes = nodes(List.of(one, two, earlier("r3", 3, 3)), List.of());
-        assertThat(nodes.successors()).containsExactly(R1, R2);
-        assertThat(nodes.replicas()).containsExactly(R1, R2, R3);
-    }
-
-    @Test
     void anUnreachableNodeIsPresentButNotASuccessor() {
         GroupNodes nodes = nodes(List.of(one, two), List.of(two));
         assertThat(nodes.successors()).containsExactly(R1);
@@ -75,9 +66,7 @@ class GroupNodesTest {
     @Test
     void aReplicaThatMovedIsFoundOnItsNewNode() {
         ReachabilityState.of(kit.system()).gone(two.address().toString());
-        Member returned =
-                ClusterStates.member(
-                        4, 4, MemberStatus.joining(), "r2", RingfenceConfig.MOVES_LEADERS);
+        Member returned = ClusterStates.member(4, 4, MemberStatus.joining(), "r2");
         GroupNodes nodes = nodes(List.of(one, two, returned), List.of(two));
         assertThat(nodes.successors()).containsExactly(R1, R2);
         assertThat(nodes.replicas()).containsExactly(R1, R2);
@@ -87,7 +76,7 @@ class GroupNodesTest {
     @Test
     void aLeavingMemberIsReachableButNotASuccessor() {
         for (MemberStatus status : List.of(MemberStatus.leaving(), MemberStatus.exiting())) {
-            Member leaves = ClusterStates.member(2, 2, status, "r2", RingfenceConfig.MOVES_LEADERS);
+            Member leaves = ClusterStates.member(2, 2, status, "r2");
             GroupNodes nodes = nodes(List.of(one, leaves), List.of());
             assertThat(nodes.successors()).containsExactly(R1);
             assertThat(nodes.reachable()).containsExactly(R1, R2);
@@ -96,9 +85,7 @@ class GroupNodesTest {
 
     @Test
     void aDownedMemberIsAbsent() {
-        Member down =
-                ClusterStates.member(
-                        2, 2, MemberStatus.down(), "r2", RingfenceConfig.MOVES_LEADERS);
+        Member down = ClusterStates.member(2, 2, MemberStatus.down(), "r2");
         GroupNodes nodes = nodes(List.of(one, down), List.of());
         assertThat(nodes.successors()).containsExactly(R1);
         assertThat(nodes.replicas()).containsExactly(R1);

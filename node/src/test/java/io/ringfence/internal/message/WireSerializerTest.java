@@ -372,24 +372,19 @@ class WireSerializerTest {
         }
     }
 
-    /** Such a leader might stop before it has handled the requests in a batch. */
     @Test
-    void aLeaderOfAnEarlierReleaseIsSentNoBatches() throws Exception {
+    void theFlagsThatTheLastReleaseReadsAreSet() throws IOException {
         Wire told =
                 new RouterMessage.ServingChanged(
-                        Term.of(3), states().get(1), leader.getRef(), true);
-        byte[] older =
-                WireProto.ServingChanged.parseFrom(SERIALIZER.toBinary(told)).toBuilder()
-                        .clearBundlesInOrder()
-                        .build()
-                        .toByteArray();
-        assertThat(takesBundles(SERIALIZER.toBinary(told), told)).isTrue();
-        assertThat(takesBundles(older, told)).isFalse();
-    }
-
-    private static boolean takesBundles(byte[] bytes, Wire told) throws IOException {
-        Object read = SERIALIZER.fromBinary(bytes, SERIALIZER.manifest(told));
-        return ((RouterMessage.ServingChanged) read).acceptsBatches();
+                        Term.of(3), states().get(1), leader.getRef(), false);
+        var sent = WireProto.ServingChanged.parseFrom(SERIALIZER.toBinary(told));
+        assertThat(
+                        List.of(
+                                sent.getTakesBundles(),
+                                sent.getBundlesInOrder(),
+                                sent.getChangesMembers(),
+                                sent.getActivates()))
+                .containsOnly(true);
     }
 
     @Test

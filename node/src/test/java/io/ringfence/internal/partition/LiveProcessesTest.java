@@ -17,7 +17,7 @@ class LiveProcessesTest {
     private final LiveProcesses live = new LiveProcesses();
 
     private static Map<String, Reports.Signed> report(UniqueAddress by, long liveBytes) {
-        NodeReport report = new NodeReport("", liveBytes, 0, 0, List.of(), 0, true, "");
+        NodeReport report = new NodeReport("", liveBytes, 0, 0, List.of(), 0, "");
         return Map.of("r1", new Reports.Signed(by, report));
     }
 

@@ -29,7 +29,6 @@ import io.ringfence.protocol.ServingState.NotServing;
 import io.ringfence.protocol.ServingState.Serving;
 import io.ringfence.protocol.Term;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -81,30 +80,6 @@ class RouterActorTest {
         subscriber.expectMessage(over);
         subscriber.expectMessage(serving(4));
         subscriber.expectNoMessage(Duration.ofMillis(100));
-    }
-
-    @Test
-    void aLeaderOfAnEarlierBuildIsSentNoActivation() {
-        CompletableFuture<Outcome<Payload>> activated = new CompletableFuture<>();
-        Duration day = Duration.ofDays(1);
-        router.tell(
-                new RouterMessage.TakeAll(
-                        List.of(
-                                new ClientRequest(new Operation.Mark(), day, outcome -> {}),
-                                new ClientRequest(
-                                        new Operation.Activate(), day, activated::complete))));
-        router.tell(
-                new RouterMessage.ServingChanged(
-                        Term.of(3), serving(3), leader.getRef(), true, false, true, false));
-
-        assertThat(leader.expectMessageClass(LeaderMessage.Request.class).operation())
-                .isEqualTo(new Operation.Mark());
-        assertThat(activated.join())
-                .isInstanceOfSatisfying(
-                        Outcome.Rejected.class,
-                        o ->
-                                assertThat(o.rejection().reason())
-                                        .contains("the leader runs an earlier build"));
     }
 
     @Test

@@ -47,7 +47,7 @@ class ServiceNewsTest {
                             self ->
                                     Optional.of(
                                             new ClientWire.Connected(
-                                                    self, true, leads.get(), List.of()))));
+                                                    self, leads.get(), List.of()))));
 
     @AfterEach
     void stop() {
@@ -56,7 +56,7 @@ class ServiceNewsTest {
 
     private void connect(TestProbe<ClientWire.ToService> who, boolean takesNews) {
         gateway.tell(new ClientWire.Connect(who.getRef(), takesNews));
-        who.expectMessage(new ClientWire.Connected(gateway, true, false, List.of()));
+        who.expectMessage(new ClientWire.Connected(gateway, false, List.of()));
     }
 
     private ActorRef<ServingState> subscriber() {
@@ -84,6 +84,6 @@ class ServiceNewsTest {
         leads.set(true);
         told.tell(SERVING);
         assertThat(service.receiveMessage())
-                .isEqualTo(new ClientWire.Connected(gateway, true, true, List.of()));
+                .isEqualTo(new ClientWire.Connected(gateway, true, List.of()));
     }
 }

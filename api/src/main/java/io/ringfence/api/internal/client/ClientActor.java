@@ -14,9 +14,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.Rejection;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
@@ -46,9 +44,6 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private static final String ENDED = "the process of the node that had the request has ended";
     private static final String UNREACHABLE = "the node that had the request is unreachable";
-    private static final Outcome<Payload> EARLIER_GROUP =
-            new Outcome.Rejected<>(
-                    new Rejection.NotServing("a node of an earlier group of this name responded"));
 
     /**
      * The group of a client.
@@ -90,7 +85,6 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private final PendingRequests<ActorRef<ClientWire.ToNode>> pendingRequests;
     private final ActorRef<ClientWire.ToService> gatewayAdapter;
     private Optional<ActorRef<ClientWire.ToNode>> gateway = Optional.empty();
-    private boolean acceptsBatches;
 
     /** What the gateway has said of its group, and when that was last checked. */
     private List<ClientWire.Claim> claims = List.of();
@@ -202,11 +196,10 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             pendingRequests.holdBack();
             return this;
         }
-        for (var batch :
-                RequestBatches.of(pendingRequests.assignAllTo(gateway.get()), acceptsBatches)) {
+        for (var batch : RequestBatches.of(pendingRequests.assignAllTo(gateway.get()))) {
             List<ClientWire.Request> requests = batch.stream().map(this::request).toList();
             boolean one = requests.size() == 1;
-            gateway.get().tell(one ? requests.get(0) : new ClientWire.Batch(requests, true));
+            gateway.get().tell(one ? requests.get(0) : new ClientWire.Batch(requests));
             backlogs.sent(gateway.get(), RequestBatches.bytes(batch));
         }
         return this;
@@ -290,35 +283,19 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         Optional<String> refusal = groups.refusal(connected.claims());
         checkGateway();
         if (gateway.isEmpty()) refusal.ifPresent(pendingRequests::holdBack);
-        if (known || refusal.isPresent() || !(gateway.isEmpty() || isBetter(connected))) return;
+        if (known || refusal.isPresent() || !(gateway.isEmpty() || connected.leads())) return;
         // Ignore a message sent before the gateway terminated, or before its node was downed.
         if (pendingRequests.hasEnded(connected.gateway())) return;
         if (suspected.contains(nodes.addressOf(connected.gateway()))) return;
         if (!nodes.isReachable(connected.gateway())) return;
         gateway = Optional.of(connected.gateway());
-        acceptsBatches = connected.acceptsBatches();
         claims = connected.claims();
         gateways.watch(connected.gateway());
         getContext().getLog().info("using group {} at {}", group, connected.gateway());
     }
 
-    /** After a restore, a node of an older version may belong to the earlier group. */
-    private boolean isBetter(ClientWire.Connected other) {
-        boolean restored = groups.of(group).generation() > 0;
-        boolean differ = claims.isEmpty() != other.claims().isEmpty();
-        return (restored && differ) ? claims.isEmpty() : other.leads();
-    }
-
-    /** Only its epochs show that a node of an older version belongs to an earlier group. */
-    private boolean isOfEarlierGroup(ClientWire.Response response) {
-        return response.outcome() instanceof Outcome.Done<Payload> done
-                && !done.at().equals(EntryId.ZERO)
-                && claims.isEmpty()
-                && !groups.of(group).mayBeLedIn(done.at().epoch());
-    }
-
     private void onResponse(ClientWire.Response response) {
-        Outcome<Payload> outcome = isOfEarlierGroup(response) ? EARLIER_GROUP : response.outcome();
+        Outcome<Payload> outcome = response.outcome();
         // The node may be about to stop, or its replica has stopped. The request goes to the next
         // gateway, which may be the leader's if that has responded meanwhile.
         if (PendingRequests.isNotServing(outcome)

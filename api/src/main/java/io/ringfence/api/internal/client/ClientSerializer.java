@@ -81,10 +81,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
     public byte[] toBinary(Object message) {
         if (message instanceof ClientWire.Batch m) {
             return PlainBatches.encode(m, refs)
-                    .orElseGet(
-                            () ->
-                                    RequestBatches.encode(
-                                            m.requests(), m.acceptsResponseBatch(), this));
+                    .orElseGet(() -> RequestBatches.encode(m.requests(), this));
         }
         if (message instanceof ClientWire.ResponseBatch m) {
             return PlainBatches.encode(m).orElseGet(() -> record(m).toByteArray());
@@ -122,7 +119,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         if (message instanceof ClientWire.Connected m) {
             return ClientProto.Opened.newBuilder()
                     .setDoor(refs.text(m.gateway()))
-                    .setTakesBundles(m.acceptsBatches())
+                    .setTakesBundles(true)
                     .setLeads(m.leads())
                     .addAllClaims(m.claims().stream().map(ClientSerializer::record).toList());
         }
@@ -223,8 +220,8 @@ public final class ClientSerializer extends SerializerWithStringManifest {
             case "C1:AskedToWatch" -> request(ClientProto.AskedToWatch.parseFrom(bytes));
             case "C1:AskedOfPartition" -> request(ClientProto.AskedOfPartition.parseFrom(bytes));
             case "C1:Bundle" ->
-                    RequestBatches.decode(
-                            bytes, this, ClientWire.Request.class, ClientWire.Batch::new);
+                    new ClientWire.Batch(
+                            RequestBatches.decode(bytes, this, ClientWire.Request.class));
             case "C1:Answered" -> response(ClientProto.Answered.parseFrom(bytes));
             case "C1:AnsweredAll" -> response(ClientProto.AnsweredAll.parseFrom(bytes));
             default -> throw new IllegalArgumentException("this version reads C1 only");
@@ -240,7 +237,6 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         ProtoValues.present(r.hasDoor());
         return new ClientWire.Connected(
                 refs.ref(r.getDoor()),
-                r.getTakesBundles(),
                 r.getLeads(),
                 r.getClaimsList().stream().map(ClientSerializer::claim).toList());
     }

@@ -20,6 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * stay with that table, because they also carry the messages of its partitions. Thread-safe.
  */
 public final class KnownGroups implements Extension {
+    /** Follows the name of a node whose build this one cannot work with. */
+    public static final String OUTDATED =
+            " runs a build of Ringfence before abdd78a3, from which there is no rolling upgrade."
+                    + " Stop all nodes and services, and then start them all with this build: see"
+                    + " UPGRADING.md";
+
     private static final FactoryId<KnownGroups> ID = new FactoryId<>(system -> new KnownGroups());
 
     private final Map<String, GroupIdentity> known = new ConcurrentHashMap<>();
@@ -66,6 +72,7 @@ public final class KnownGroups implements Extension {
 
     /** Learns from what a node says of itself, and returns why the clients must not use it. */
     synchronized Optional<String> refusal(List<ClientWire.Claim> claims) {
+        if (claims.isEmpty()) return Optional.of("a node" + OUTDATED);
         for (int i = 0; i < claims.size(); i++) {
             ClientWire.Claim claim = claims.get(i);
             GroupIdentity table = ownTables.getOrDefault(claim.group(), GroupIdentity.NONE);

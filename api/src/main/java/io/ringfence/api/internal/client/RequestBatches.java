@@ -6,13 +6,11 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.PendingRequests.PendingRequest;
 import io.ringfence.api.internal.proto.ClientProto;
-import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.protocol.Payload;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
@@ -30,16 +28,9 @@ public final class RequestBatches {
 
     private RequestBatches() {}
 
-    /**
-     * Splits the requests into batches, in order. An oversized request gets its own batch.
-     *
-     * @param acceptsBatches whether the receiver supports batches. Older versions do not
-     */
-    public static <T> List<List<PendingRequest<T>>> of(
-            List<PendingRequest<T>> waiting, boolean acceptsBatches) {
-        return acceptsBatches
-                ? split(waiting, pending -> size(pending.operation()))
-                : waiting.stream().map(List::of).toList();
+    /** Splits the requests into batches, in order. An oversized request gets its own batch. */
+    public static <T> List<List<PendingRequest<T>>> of(List<PendingRequest<T>> waiting) {
+        return split(waiting, pending -> pending.operation().sizeBytes());
     }
 
     /** The size of the batch's payloads in bytes. */
@@ -47,12 +38,6 @@ public final class RequestBatches {
         long bytes = 0;
         for (PendingRequest<T> each : batch) bytes += each.operation().sizeBytes();
         return bytes;
-    }
-
-    /** A request that older versions do not know goes alone, or they would drop its whole batch. */
-    private static int size(Operation operation) {
-        boolean alone = operation.isAboutMembers() || operation instanceof Operation.Activate;
-        return alone ? BYTES_MAX + 1 : operation.sizeBytes();
     }
 
     /** Splits the items, in order, into parts that each fit one message. Sizes are in bytes. */
@@ -80,15 +65,10 @@ public final class RequestBatches {
         return REJECTION_BYTES;
     }
 
-    /**
-     * @param acceptsResponseBatch whether the sender accepts several responses in one message
-     */
-    public static byte[] encode(
-            List<?> requests,
-            boolean acceptsResponseBatch,
-            SerializerWithStringManifest serializer) {
+    public static byte[] encode(List<?> requests, SerializerWithStringManifest serializer) {
+
         ClientProto.Bundle.Builder bundle = ClientProto.Bundle.newBuilder();
-        bundle.setTakesAnswers(acceptsResponseBatch);
+        bundle.setTakesAnswers(true);
         for (Object request : requests) {
             bundle.addRequestsBuilder()
                     .setManifest(serializer.manifest(request))
@@ -98,15 +78,10 @@ public final class RequestBatches {
     }
 
     /**
-     * @param factory creates the batch from the requests and from whether the sender accepts
-     *     several responses in one message
      * @throws IllegalArgumentException if a request is malformed
      */
-    public static <T, B> B decode(
-            byte[] bytes,
-            SerializerWithStringManifest serializer,
-            Class<T> kind,
-            BiFunction<List<T>, Boolean, B> factory)
+    public static <T> List<T> decode(
+            byte[] bytes, SerializerWithStringManifest serializer, Class<T> kind)
             throws InvalidProtocolBufferException {
         ClientProto.Bundle bundle = ClientProto.Bundle.parseFrom(bytes);
         List<T> requests = new ArrayList<>(bundle.getRequestsCount());
@@ -118,7 +93,7 @@ public final class RequestBatches {
             requests.add(kind.cast(read(serializer, one)));
         }
         if (requests.isEmpty()) throw new IllegalArgumentException("an empty bundle");
-        return factory.apply(requests, bundle.getTakesAnswers());
+        return requests;
     }
 
     private static Object read(

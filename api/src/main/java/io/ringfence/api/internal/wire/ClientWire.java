@@ -19,22 +19,18 @@ public sealed interface ClientWire {
      * A service's handshake. Only a node that hosts the group responds.
      *
      * @param acceptsNotifications whether the node should remember the service, and send it {@link
-     *     ProcessEnded}, and {@link Connected} again when the leader serves on that node. Older
-     *     versions do not accept these notifications
+     *     ProcessEnded}, and {@link Connected} again when the leader serves on that node
      */
     record Connect(ActorRef<ToService> replyTo, boolean acceptsNotifications) implements ToNode {}
 
     /**
      * The gateway accepts requests.
      *
-     * @param acceptsBatches false for an older version
-     * @param leads whether the leader is on that node, so that requests need no forwarding. Missing
-     *     in older versions
+     * @param leads whether the leader is on that node, so that requests need no forwarding
      * @param claims the identity of the node's replica; for a partition, that of the placement
-     *     table comes first. Empty in older versions
+     *     table comes first. Empty in builds before {@code abdd78a3}
      */
-    record Connected(
-            ActorRef<ToNode> gateway, boolean acceptsBatches, boolean leads, List<Claim> claims)
+    record Connected(ActorRef<ToNode> gateway, boolean leads, List<Claim> claims)
             implements ToService {}
 
     /** Which of the groups of that name a node belongs to. */
@@ -49,13 +45,8 @@ public sealed interface ClientWire {
     record Request(long id, long withinMillis, ActorRef<ToService> replyTo, Operation operation)
             implements ToNode {}
 
-    /**
-     * Requests that were waiting at the same time, in their order.
-     *
-     * @param acceptsResponseBatch whether the service accepts {@link ResponseBatch}; older versions
-     *     do not
-     */
-    record Batch(List<Request> requests, boolean acceptsResponseBatch) implements ToNode {}
+    /** Requests that were waiting at the same time, in their order. */
+    record Batch(List<Request> requests) implements ToNode {}
 
     /** The outcome of a request. */
     record Response(long id, Outcome<Payload> outcome) implements ToService {}

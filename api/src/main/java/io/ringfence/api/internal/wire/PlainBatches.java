@@ -51,7 +51,7 @@ public final class PlainBatches {
     }
 
     public static Optional<byte[]> encode(ClientWire.Batch batch, RefText refs) {
-        if (!batch.acceptsResponseBatch() || batch.requests().isEmpty()) return Optional.empty();
+        if (batch.requests().isEmpty()) return Optional.empty();
         ActorRef<?> service = batch.requests().get(0).replyTo();
         Payload replyTo = Payload.utf8(refs.text(service));
         int size = FLAG_BYTES;
@@ -105,7 +105,7 @@ public final class PlainBatches {
             all.add(new ClientWire.Request(id, withinMillis, service, operation));
         }
         in.expect(in.varint(2) == 1 && !all.isEmpty());
-        return in.matched() ? Optional.of(new ClientWire.Batch(all, true)) : Optional.empty();
+        return in.matched() ? Optional.of(new ClientWire.Batch(all)) : Optional.empty();
     }
 
     private static int doneBytes(Outcome.Done<Payload> done) {

@@ -84,12 +84,12 @@ class ClientSerializerTest {
         List<ClientWire> samples = new ArrayList<>();
         samples.add(new ClientWire.Connect(service.getRef(), true));
         samples.add(new ClientWire.ProcessEnded("akka://test@127.0.0.1:25520"));
-        samples.add(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
+        samples.add(new ClientWire.Connected(gateway.getRef(), true, List.of()));
         List<ClientWire.Claim> claims =
                 List.of(
                         new ClientWire.Claim("g", new GroupIdentity(7, "r1-a+b")),
                         new ClientWire.Claim("g-0", GroupIdentity.NONE));
-        samples.add(new ClientWire.Connected(gateway.getRef(), true, false, claims));
+        samples.add(new ClientWire.Connected(gateway.getRef(), false, claims));
         List<ClientWire.Request> requests =
                 Stream.of(
                                 new Operation.Command(X),
@@ -108,7 +108,7 @@ class ClientSerializerTest {
                         .map(this::request)
                         .toList();
         samples.addAll(requests);
-        samples.add(new ClientWire.Batch(requests, true));
+        samples.add(new ClientWire.Batch(requests));
         samples.add(new ClientWire.Response(5, new Outcome.Done<>(X, EntryId.of(3, 4), 1_500)));
         List<ClientWire.Response> all = new ArrayList<>();
         for (Outcome<Payload> outcome : outcomes()) {
@@ -170,14 +170,6 @@ class ClientSerializerTest {
 
         assertThatThrownBy(() -> SERIALIZER.fromBinary(close, "C1:Asked"))
                 .isInstanceOf(IllegalArgumentException.class);
-    }
-
-    @Test
-    void anOlderServiceAcceptsNoNotifications() throws NotSerializableException {
-        String ears = ActorRefResolver.get(KIT.system()).toSerializationFormat(service.getRef());
-        byte[] older = ClientProto.Knock.newBuilder().setReplyTo(ears).build().toByteArray();
-        assertThat(SERIALIZER.fromBinary(older, "C1:Knock"))
-                .isEqualTo(new ClientWire.Connect(service.getRef(), false));
     }
 
     @Test
@@ -296,8 +288,7 @@ class ClientSerializerTest {
                                 chance.nextLong(), new Outcome.Done<>(payload, at, rare ? 5 : 0)));
             }
             assertBytes(
-                    new ClientWire.Batch(requests, true),
-                    RequestBatches.encode(requests, true, SERIALIZER));
+                    new ClientWire.Batch(requests), RequestBatches.encode(requests, SERIALIZER));
             ClientWire.ResponseBatch all = new ClientWire.ResponseBatch(answers);
             assertBytes(all, ClientSerializer.record(all).toByteArray());
         }

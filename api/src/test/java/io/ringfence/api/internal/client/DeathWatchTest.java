@@ -27,6 +27,7 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.machines.Registry;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.identity.GroupIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -202,7 +203,11 @@ class DeathWatchTest {
                                 m.replyTo()
                                         .tell(
                                                 new ClientWire.Connected(
-                                                        context.getSelf(), true, true, List.of()));
+                                                        context.getSelf(),
+                                                        true,
+                                                        List.of(
+                                                                new ClientWire.Claim(
+                                                                        "g", GroupIdentity.NONE))));
                             } else if (message instanceof ClientWire.Request m) {
                                 context.scheduleOnce(
                                         SILENCE,

@@ -32,37 +32,31 @@ class RequestBatchesTest {
 
     @Test
     void noRequestsMakeNoBatch() {
-        assertThat(RequestBatches.of(waiting(), true)).isEmpty();
+        assertThat(RequestBatches.of(waiting())).isEmpty();
     }
 
     @Test
     void eachRequestIsBatchedOnceAndInOrder() {
         List<PendingRequest<String>> all = waiting(new int[3 * RequestBatches.REQUESTS_MAX + 1]);
-        List<List<PendingRequest<String>>> bundles = RequestBatches.of(all, true);
+        List<List<PendingRequest<String>>> bundles = RequestBatches.of(all);
         int most = RequestBatches.REQUESTS_MAX;
         assertThat(sizes(bundles)).containsExactly(most, most, most, 1);
         assertThat(bundles.stream().flatMap(List::stream).toList()).isEqualTo(all);
     }
 
     @Test
-    void anOlderReceiverGetsEachRequestAlone() {
-        assertThat(sizes(RequestBatches.of(waiting(1, 1, 1), false))).containsExactly(1, 1, 1);
-    }
-
-    @Test
     void bytesAreBounded() {
         int half = RequestBatches.BYTES_MAX / 2;
-        assertThat(sizes(RequestBatches.of(waiting(half, half, 1, half), true)))
-                .containsExactly(2, 2);
+        assertThat(sizes(RequestBatches.of(waiting(half, half, 1, half)))).containsExactly(2, 2);
     }
 
     @Test
     void anOversizedRequestIsSentAlone() {
         int large = RequestBatches.BYTES_MAX + 1;
-        assertThat(sizes(RequestBatches.of(waiting(1, large, large, 0, 1), true)))
+        assertThat(sizes(RequestBatches.of(waiting(1, large, large, 0, 1))))
                 .containsExactly(1, 1, 1, 2);
         int[] small = new int[10];
         Arrays.fill(small, 10);
-        assertThat(sizes(RequestBatches.of(waiting(small), true))).containsExactly(10);
+        assertThat(sizes(RequestBatches.of(waiting(small)))).containsExactly(10);
     }
 }

@@ -53,9 +53,6 @@ public record PartitionsJson(String group, PartitionsView view) {
         } else if (view.table().rows().stream().anyMatch(row -> row.nodes().size() < 3)) {
             text = ", because a spare replica takes three nodes";
         }
-        if (view.partitions().anyMatch(view::waitsForUpgrade)) {
-            text += "; their growth waits until their nodes are upgraded";
-        }
         int waiting = view.waitingForRoom();
         return waiting == 0
                 ? text

@@ -150,8 +150,7 @@ class PartitionsStatusTest {
             var replica =
                     new NodeReport.Replica(
                             0, "", true, epoch, 0, -1, NodeReport.Backlog.NONE, false, false);
-            reports.put(
-                    node, new NodeReport("", 1 << 20, 1 << 30, 0, List.of(replica), 0, true, ""));
+            reports.put(node, new NodeReport("", 1 << 20, 1 << 30, 0, List.of(replica), 0, ""));
         }
         reports.remove(down);
         Row row = new Row(List.of("r1", "r2", "r3"), Optional.empty(), true, 0, 0);
