@@ -94,10 +94,8 @@ class ActorSystemPageTest {
     }
 
     @Test
-    void onlyAnActorSystemWithoutTheApplicationGetsAnotherScheduler() {
+    void theSchedulerOfTheApplicationStays() {
         assertThat(received("").getString(SCHEDULER)).isEqualTo(LIBRARIES.getString(SCHEDULER));
-        assertThat(ReplicaHost.settings(setup("")).getString(SCHEDULER))
-                .endsWith("SleepingScheduler");
     }
 
     @Test

@@ -39,7 +39,6 @@ public final class TestSettings {
                       downing.round = 80 ms
                     }
                     akka {
-                      scheduler.implementation = io.ringfence.internal.SleepingScheduler
                       remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
                       remote.artery.advanced.shutdown-flush-timeout = 100 ms
                       cluster.jmx.enabled = off
@@ -80,7 +79,6 @@ public final class TestSettings {
         String settings =
                 """
                 akka {
-                  scheduler.implementation = io.ringfence.internal.SleepingScheduler
                   remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
                   cluster.roles = [%s]
                   cluster.failure-detector.heartbeat-interval = 500 ms
