@@ -27,7 +27,6 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.HostedGroups;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.leader.LeaderManagerActor;
-import io.ringfence.internal.leader.LeaderWarmup;
 import io.ringfence.internal.membership.DuplicateReplicaActor;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.membership.ProcessProbes;
@@ -284,8 +283,6 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     private Behavior<GroupActorMessage> onLeaderHeard(LeaderDiscovered m) {
         refs.leadership()
                 .tell(new LeaderManagerMessage.LeaderDiscovered(m.id(), m.term(), m.leader()));
-        // The node has finished starting, and the first failover may come at any time.
-        LeaderWarmup.startOnce(getContext(), shared);
         return this;
     }
 

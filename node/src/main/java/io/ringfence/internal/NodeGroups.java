@@ -455,7 +455,6 @@ public final class NodeGroups {
                 errors,
                 LeaderDecisions.of(machine, types, errors, published),
                 budget,
-                false,
                 peers,
                 storage);
     }

@@ -7,7 +7,6 @@ import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.Traces;
-import io.ringfence.internal.state.HeapStorage;
 import io.ringfence.internal.state.StateStorage;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
@@ -23,8 +22,6 @@ import java.util.function.Supplier;
  * What the actors of one group on one node share.
  *
  * @param errors where the leader and the replica log the errors of the state machine
- * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
- *     its leader does not log
  * @param placed for a partition, the replicas that the placement table names now
  */
 public record GroupContext(
@@ -39,28 +36,8 @@ public record GroupContext(
         MachineErrors errors,
         LeaderDecisions decisions,
         MemoryBudget budget,
-        boolean warmup,
         Optional<Supplier<Set<ReplicaId>>> placed,
         StateStorage storage) {
-    /** A warm-up group, whose only voter is named like this node's replica. */
-    public static GroupContext forWarmup(SettingsTree tree) {
-        return new GroupContext(
-                Roster.of("warm-up", tree.view().replica().name()),
-                tree,
-                GroupClock.system(),
-                new PublishedState(),
-                GroupMetrics.none(),
-                GroupTypes.none(),
-                GroupEffects.none(),
-                Traces.NONE,
-                new MachineErrors(""),
-                LeaderDecisions.none(),
-                new MemoryBudget(tree.budgetBytes(), () -> 1),
-                true,
-                Optional.empty(),
-                new HeapStorage());
-    }
-
     public Settings settings() {
         return tree.view();
     }
