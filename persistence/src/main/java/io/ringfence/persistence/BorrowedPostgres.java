@@ -54,10 +54,9 @@ public final class BorrowedPostgres implements AutoCloseable {
         return server.database();
     }
 
-    /** Stops the server, unless a killed node left it running: that node will adopt it again. */
+    /** Stops the server. */
     @Override
     public void close() {
-        if (server.adopted()) return;
         server.stop();
         restoreOwner(directory, owner);
     }

@@ -23,24 +23,21 @@ import org.slf4j.LoggerFactory;
  * <p>The server is detached from the JVM: it keeps running if the JVM is killed, and Ctrl-C does
  * not reach it. The node calls {@link #stop} after its actor system has terminated, because actors
  * may write until then. Only one server runs on a directory, because the caller holds the
- * directory's lock, and takes over or stops a server that an earlier process left running.
+ * directory's lock, and stops a server that an earlier process left running.
  */
 public final class EmbeddedPostgres {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedPostgres.class);
 
     private final PostgresDataDirectory dataDirectory;
     private final Database database;
-    private final boolean adopted;
     private final Duration stopLimit;
 
     // The last known postmaster pid. Checking one process avoids scanning all of them.
     private volatile OptionalLong postmaster = OptionalLong.empty();
 
-    public EmbeddedPostgres(
-            PostgresDataDirectory dataDirectory, int port, boolean adopted, Duration stopLimit) {
+    public EmbeddedPostgres(PostgresDataDirectory dataDirectory, int port, Duration stopLimit) {
         this.dataDirectory = dataDirectory;
         this.database = dataDirectory.database(port, PostgresDataDirectory.DATABASE);
-        this.adopted = adopted;
         this.stopLimit = stopLimit;
     }
 
@@ -50,10 +47,10 @@ public final class EmbeddedPostgres {
     }
 
     /**
-     * Starts the server in {@code DIR/postgres}, or takes over the one that a killed process left
-     * running there and terminates its sessions, so that the earlier process cannot write any more.
-     * The first start creates the database; later ones never clear it. When this returns, the
-     * server accepts connections, and commits are on disk.
+     * Starts the server in {@code DIR/postgres}. First it stops one that a killed process left
+     * running there, so that the earlier process cannot write any more. The first start creates the
+     * database; later ones never clear it. When this returns, the server accepts connections, and
+     * commits are on disk.
      *
      * <p>Called before a journal is opened, and again if the server has exited, on a thread that
      * may block. Usually takes 1 s, and longer while PostgreSQL recovers. After an interrupt or an
@@ -69,21 +66,14 @@ public final class EmbeddedPostgres {
                         settings.binariesDirectory(), Privileges.detect(directory.postgres()));
         synchronized (directory) {
             PostgresDataDirectory data = new PostgresDataDirectory(directory.postgres());
-            PostgresLauncher.Server server =
-                    new PostgresLauncher(data, settings, binaries).launch();
-            return new EmbeddedPostgres(
-                    data, server.port(), server.adopted(), settings.stopLimit());
+            int port = new PostgresLauncher(data, settings, binaries).launch();
+            return new EmbeddedPostgres(data, port, settings.stopLimit());
         }
     }
 
     /** The address and login of the server's database. */
     public Database database() {
         return database;
-    }
-
-    /** Whether an earlier process had left the server running. */
-    public boolean adopted() {
-        return adopted;
     }
 
     /** Whether the server's main process is running, though it may hang. Does not block. */

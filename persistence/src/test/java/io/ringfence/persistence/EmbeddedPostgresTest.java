@@ -70,7 +70,6 @@ class EmbeddedPostgresTest {
         EmbeddedPostgres second = EmbeddedPostgres.start(directory);
         List<String> find = List.of("find", "postgres", "-perm", "-g+w");
         assertThat(Command.run(find, temporary, LIMIT)).isEqualTo(new Command(0, ""));
-        assertThat(second.adopted()).isFalse();
         assertThat(port(second)).isEqualTo(port(first));
         assertThat(written(second.database())).containsExactly(7);
     }
@@ -86,7 +85,6 @@ class EmbeddedPostgresTest {
             write(first.database(), 7);
             assertThat(first.alive()).isTrue();
             EmbeddedPostgres second = EmbeddedPostgres.start(odd);
-            assertThat(second.adopted()).isTrue();
             assertThat(written(second.database())).containsExactly(7);
             second.stop();
             assertThat(first.alive()).isFalse();
@@ -169,7 +167,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void aKilledJvmLeavesItsPostgresAndTheNextStartAdoptsIt() throws Exception {
+    void aKilledJvmLeavesItsPostgresAndTheNextStartRestartsIt() throws Exception {
         directory.close();
         String url;
         try (ChildJvm child = ChildJvm.start(temporary, "r1", "postgres")) {
@@ -181,10 +179,9 @@ class EmbeddedPostgresTest {
             try (Connection left = database.connect(LIMIT)) {
                 child.kill();
                 directory = DataDirectory.open(temporary, "g", R1);
-                EmbeddedPostgres adopted = EmbeddedPostgres.start(directory);
-                assertThat(adopted.adopted()).isTrue();
-                assertThat(adopted.database().jdbcUrl()).isEqualTo(url);
-                assertThat(written(adopted.database())).containsExactly(7);
+                EmbeddedPostgres restarted = EmbeddedPostgres.start(directory);
+                assertThat(restarted.database().jdbcUrl()).isEqualTo(url);
+                assertThat(written(restarted.database())).containsExactly(7);
                 assertThat(left.isValid(1)).as("a session of the killed process").isFalse();
             }
         }
@@ -195,7 +192,6 @@ class EmbeddedPostgresTest {
         write(EmbeddedPostgres.start(directory).database(), 7);
         EmbeddedPostgres second =
                 EmbeddedPostgres.start(directory, settings("max_connections", "12"));
-        assertThat(second.adopted()).isFalse();
         assertThat(setting(second.database(), "max_connections")).isEqualTo("12");
         assertThat(written(second.database())).containsExactly(7);
 
@@ -216,12 +212,9 @@ class EmbeddedPostgresTest {
         signal("STOP");
 
         Config impatient =
-                ConfigFactory.parseString(
-                                "ringfence.embedded-postgres { answer-timeout = 1s, stop-timeout ="
-                                        + " 500ms }")
+                ConfigFactory.parseString("ringfence.embedded-postgres.stop-timeout = 500ms")
                         .withFallback(ConfigFactory.load());
         EmbeddedPostgres second = EmbeddedPostgres.start(directory, impatient);
-        assertThat(second.adopted()).isFalse();
         assertThat(written(second.database())).containsExactly(7);
     }
 
@@ -240,7 +233,6 @@ class EmbeddedPostgresTest {
         directory = DataDirectory.open(temporary, "g", R1);
         CompletableFuture<EmbeddedPostgres> next = starting();
         OsProcess.signal("CONT", stopped);
-        assertThat(next.get().adopted()).isTrue();
         assertThat(written(next.get().database())).isEmpty();
     }
 
@@ -256,23 +248,24 @@ class EmbeddedPostgresTest {
                 new ProcessBuilder("sh", "-c", "read line", "/pg_ctl", "start", "-e", data).start();
         FutureTask<EmbeddedPostgres> next =
                 new FutureTask<>(() -> EmbeddedPostgres.start(directory));
-        Thread adopting = new Thread(next);
+        Thread launching = new Thread(next);
         try {
             Eventually.until("it runs", () -> !cluster().processes().starters().isEmpty());
-            adopting.start();
-            Eventually.until("the next start waits", () -> next.isDone() || adopts(adopting));
+            launching.start();
+            Eventually.until("the next start waits", () -> next.isDone() || waits(launching));
+            assertThat(next).isNotDone();
             Files.move(aside, pidFile, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             starter.getOutputStream().close();
         }
-        assertThat(next.get().adopted()).isTrue();
+        assertThat(written(next.get().database())).isEmpty();
     }
 
     /** Whether the thread has examined the leftover, and pauses. */
-    private static boolean adopts(Thread thread) {
+    private static boolean waits(Thread thread) {
         List<String> methods =
                 Stream.of(thread.getStackTrace()).map(StackTraceElement::getMethodName).toList();
-        return methods.containsAll(List.of("takeOver", "pause"));
+        return methods.containsAll(List.of("stopLeftover", "pause"));
     }
 
     @Test
@@ -286,7 +279,6 @@ class EmbeddedPostgresTest {
 
         CompletableFuture<EmbeddedPostgres> second = starting();
         OsProcess.signal("CONT", List.of(checkpointer));
-        assertThat(second.get().adopted()).isFalse();
         assertThat(written(second.get().database())).containsExactly(7);
     }
 

@@ -39,7 +39,6 @@ public final class PostgresDataDirectory {
     private static final String USER = "ringfence";
 
     private static final int SECRET_BYTES = 24;
-    private static final int PORT_LINE = 3;
     private static final int STATUS_LINE = 7;
     private static final Pattern PORT_OPTION = Pattern.compile("\"-p\" \"(\\d+)\"");
 
@@ -205,13 +204,6 @@ public final class PostgresDataDirectory {
         }
     }
 
-    /** The server's port; empty until the server has written it to the pid file. */
-    OptionalInt port() {
-        return pidFileLine(PORT_LINE)
-                .map(line -> OptionalInt.of(Integer.parseInt(line)))
-                .orElse(OptionalInt.empty());
-    }
-
     /** The server's own status: starting, ready, stopping. */
     public String status() {
         return pidFileLine(STATUS_LINE).orElse("");
@@ -226,10 +218,6 @@ public final class PostgresDataDirectory {
         } catch (IOException | UncheckedIOException e) {
             return Optional.empty();
         }
-    }
-
-    boolean hasPidFile() {
-        return Files.exists(pidFile());
     }
 
     /**

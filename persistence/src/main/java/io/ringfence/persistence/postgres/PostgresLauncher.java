@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts or adopts the server of a data directory, in whatever state it was left. */
+/** Starts the server of a data directory, in whatever state it was left. */
 public final class PostgresLauncher {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresLauncher.class);
     private static final String ADDRESS = "127.0.0.1";
@@ -36,31 +36,34 @@ public final class PostgresLauncher {
         this.dataDirectory = dataDirectory;
         this.settings = settings;
         this.binaries = binaries;
-        this.serverSettings =
-                ServerSettings.of(settings.server(), dataDirectory, binaries.digest());
+        this.serverSettings = ServerSettings.of(settings.server(), dataDirectory);
     }
 
-    /** {@code adopted} is true if an earlier process had left the server running. */
-    public record Server(int port, boolean adopted) {}
-
-    public Server launch() throws InterruptedException {
+    /** Returns the port. */
+    public int launch() throws InterruptedException {
         Deadline deadline = Deadline.after(settings.startLimit());
         if (dataDirectory.repairModes()) {
             LOG.info("took other users' permissions from {}", dataDirectory.directory());
         }
-        OptionalInt leftover =
-                new ServerAdoption(dataDirectory, settings, serverSettings.fingerprint())
-                        .takeOver();
-        int port = leftover.isPresent() ? leftover.getAsInt() : startServer();
+        stopLeftover();
+        int port = startServer();
         ServerQueries.createDatabase(dataDirectory, port);
-        Server server = new Server(port, leftover.isPresent());
         LOG.info(
-                "PostgreSQL in {} {} in {} ms, on port {}",
+                "PostgreSQL in {} started in {} ms, on port {}",
                 dataDirectory.directory(),
-                server.adopted() ? "taken over" : "started",
                 deadline.elapsed().toMillis(),
                 port);
-        return server;
+        return port;
+    }
+
+    /** Stops a server that a killed process has left running, and with it the old sessions. */
+    private void stopLeftover() throws InterruptedException {
+        if (dataDirectory.processes().none()) return;
+        LOG.info("an earlier process left PostgreSQL running in {}", dataDirectory.directory());
+        // A server that is being started may not be visible yet.
+        Deadline.after(settings.startLimit())
+                .await(() -> dataDirectory.processes().starters().isEmpty());
+        PostgresStopper.stop(dataDirectory, settings.stopLimit());
     }
 
     private int startServer() throws InterruptedException {

@@ -17,7 +17,6 @@ public record PostgresSettings(
         Optional<Path> binariesDirectory,
         Optional<Path> templateDirectory,
         Duration startLimit,
-        Duration responseLimit,
         Duration stopLimit,
         Map<String, String> server,
         Set<Integer> foreignPorts) {
@@ -34,7 +33,6 @@ public record PostgresSettings(
                 path(section.getString("binaries-directory")),
                 path(section.getString("template-directory")),
                 section.getDuration("start-timeout"),
-                section.getDuration("answer-timeout"),
                 section.getDuration("stop-timeout"),
                 server,
                 portsOfNodes(config));

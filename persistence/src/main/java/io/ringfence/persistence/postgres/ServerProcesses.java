@@ -89,11 +89,6 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
         return postmaster.isEmpty() && children.isEmpty() && starters.isEmpty();
     }
 
-    /** Whether a postmaster is about to start, or has started and may not be ready yet. */
-    boolean isStarting() {
-        return !starters.isEmpty();
-    }
-
     public List<Long> all() {
         return Stream.of(starters.stream(), postmaster.stream().boxed(), children.stream())
                 .flatMap(pids -> pids)

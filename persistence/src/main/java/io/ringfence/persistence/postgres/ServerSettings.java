@@ -1,22 +1,12 @@
 package io.ringfence.persistence.postgres;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
-/**
- * The {@code postgresql.conf} of an embedded server.
- *
- * @param fingerprint a hash of the settings and binaries, which can be queried from a running
- *     server
- */
-record ServerSettings(String file, String fingerprint) {
-    static final String FINGERPRINT = "ringfence.settings";
-
-    static ServerSettings of(
-            Map<String, String> chosen, PostgresDataDirectory dataDirectory, String programs) {
+/** The {@code postgresql.conf} of an embedded server. */
+record ServerSettings(String file) {
+    static ServerSettings of(Map<String, String> chosen, PostgresDataDirectory dataDirectory) {
         Map<String, String> all = new TreeMap<>(chosen);
         all.putAll(required(dataDirectory.name()));
         all.putAll(walSyncSettings(System.getProperty("os.name")));
@@ -29,18 +19,10 @@ record ServerSettings(String file, String fingerprint) {
                                                 + setting.getValue().replace("'", "''")
                                                 + "'\n")
                         .collect(Collectors.joining());
-        String fingerprint =
-                UUID.nameUUIDFromBytes((programs + lines).getBytes(StandardCharsets.UTF_8))
-                        .toString();
         return new ServerSettings(
                 "# Written by Ringfence at each start: change ringfence.embedded-postgres.settings"
                         + " instead.\n"
-                        + lines
-                        + FINGERPRINT
-                        + " = '"
-                        + fingerprint
-                        + "'\n",
-                fingerprint);
+                        + lines);
     }
 
     /** On macOS, {@code fsync} returns while the data is still in the drive's cache. */

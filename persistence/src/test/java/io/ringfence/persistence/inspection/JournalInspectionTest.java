@@ -246,7 +246,7 @@ class JournalInspectionTest {
         JournalInspection.ofDirectory(path, ConfigFactory.load()).close();
         assertThat(EmbeddedPostgres.stopLeftover(path))
                 .as("a server that was left running")
-                .isPresent();
+                .isEmpty();
         try (JournalInspection inspection =
                 JournalInspection.ofDirectory(path, ConfigFactory.load())) {
             assertThat(inspection.persistenceIds()).containsExactly(ID);

@@ -61,7 +61,7 @@ class PrivilegesTest {
                                 .withFallback(ConfigFactory.load()));
         PostgresBinaries binaries =
                 PostgresBinaries.ready(Optional.of(temporary.resolve("programs")), privileges);
-        int port = new PostgresLauncher(dataDirectory, settings, binaries).launch().port();
+        int port = new PostgresLauncher(dataDirectory, settings, binaries).launch();
         return dataDirectory.database(port, PostgresDataDirectory.DATABASE);
     }
 }
