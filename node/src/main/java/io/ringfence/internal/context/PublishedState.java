@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The state of one group on one node that other threads may read. Each field has one writer: the
@@ -43,7 +44,7 @@ public final class PublishedState {
     private volatile Optional<View> replica = Optional.empty();
     private volatile AppliedSessions sessions = new AppliedSessions(Index.ZERO, Sessions.NONE, 0);
     private volatile Optional<AppliedState> state = Optional.empty();
-    private volatile boolean stateAwaited;
+    private volatile boolean awaited;
     private volatile Candidates candidates = Candidates.NONE;
     private volatile ServingState serving = new ServingState.NotServing("no leader is known yet");
     private volatile Optional<LeaderState> leader = Optional.empty();
@@ -69,6 +70,7 @@ public final class PublishedState {
         replica = Optional.of(now);
         identity.read(now.state());
         noteServed();
+        wake();
         if (halts) onHalt.run();
     }
 
@@ -99,19 +101,32 @@ public final class PublishedState {
 
     public void state(EntryId at, Object now, PendingEffects effects) {
         state = Optional.ofNullable(now).map(any -> new AppliedState(at, now, effects));
-        if (!stateAwaited) return;
+        wake();
+    }
+
+    private void wake() {
+        if (!awaited) return;
         synchronized (this) {
-            stateAwaited = false;
+            awaited = false;
             notifyAll();
         }
     }
 
     /** Waits until the {@link #state()} has the entry at that index. Returns false on timeout. */
-    public synchronized boolean awaitState(Index at, Duration atMost) throws InterruptedException {
+    public boolean awaitState(Index at, Duration atMost) throws InterruptedException {
+        return await(() -> state.filter(now -> !now.at().index().isBefore(at)).isPresent(), atMost);
+    }
+
+    /**
+     * Waits for a condition on the {@link #state()} or the {@link #replica()}. Returns false on
+     * timeout.
+     */
+    public synchronized boolean await(BooleanSupplier condition, Duration atMost)
+            throws InterruptedException {
         long endNanos = System.nanoTime() + atMost.toNanos();
         while (true) {
-            stateAwaited = true;
-            if (state.filter(now -> !now.at().index().isBefore(at)).isPresent()) return true;
+            awaited = true;
+            if (condition.getAsBoolean()) return true;
             long leftNanos = endNanos - System.nanoTime();
             if (leftNanos <= 0) return false;
             TimeUnit.NANOSECONDS.timedWait(this, leftNanos);

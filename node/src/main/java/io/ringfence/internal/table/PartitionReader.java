@@ -9,6 +9,7 @@ import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Reads what the local replica has applied, for one table. Its results are copies, so a slow
@@ -41,6 +41,8 @@ final class PartitionReader {
     private static final int BYTES = 1 << 20;
 
     private static final int BYTES_MIN = 64 << 10;
+
+    private static final Duration RECHECK = Duration.ofSeconds(1);
 
     /** The state after an entry, and a log that has this entry. */
     private record Applied(EntryId at, EntityMap entities, Log log, Founding founding) {
@@ -66,22 +68,23 @@ final class PartitionReader {
     /** Waits for the epoch's first entry, so that no earlier leader has written a later one. */
     private Applied applied(EntryId token) throws InterruptedException {
         PublishedState published = shared.published();
+        Index from = token.index();
         while (true) {
+            if (!published.awaitState(from, RECHECK)) continue;
             Optional<PublishedState.AppliedState> state =
                     published.state().filter(now -> !now.at().index().isBefore(token.index()));
-            if (state.isEmpty()) {
-                published.awaitState(token.index(), Duration.ofSeconds(1));
-                continue;
-            }
+            if (state.isEmpty()) continue;
             EntryId at = state.get().at();
             // A committed entry is applied before the replica has written it (ADR 0031).
-            while (log().lastId().index().isBefore(at.index())) TimeUnit.MILLISECONDS.sleep(1);
+            published.await(
+                    () -> log().holds(at) || log().base().index().isAfter(at.index()), RECHECK);
             var replica = published.replica().orElseThrow().state();
             if (replica.log().holds(at)) {
                 EntityMap entities = (EntityMap) state.get().state();
                 return new Applied(at, entities, replica.log(), replica.founding().orElseThrow());
             }
-            TimeUnit.MILLISECONDS.sleep(1);
+            // If a snapshot has replaced the entry, only a later state will do.
+            from = replica.log().base().index().max(token.index());
         }
     }
 
