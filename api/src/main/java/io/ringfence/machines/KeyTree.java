@@ -39,14 +39,6 @@ public final class KeyTree extends AbstractMap<String, Value> {
         this.content = content;
     }
 
-    static KeyTree of(SortedMap<String, Value> all) {
-        KeyTree tree = EMPTY;
-        for (Map.Entry<String, Value> each : all.entrySet()) {
-            tree = tree.plus(each.getKey(), each.getValue());
-        }
-        return tree;
-    }
-
     private static Object stored(Value value) {
         if (value.bytes().size() > INLINE_BYTES_MAX) return value;
         byte[] stored = new byte[Long.BYTES + value.bytes().size()];

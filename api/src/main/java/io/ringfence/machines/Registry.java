@@ -2,8 +2,6 @@ package io.ringfence.machines;
 
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.machines.RegistryReply.Value;
-import org.pcollections.TreePMap;
 
 /**
  * A key-value store with conditional writes.
@@ -15,14 +13,14 @@ import org.pcollections.TreePMap;
  * <p>Keys are ordered by UTF-16 code units.
  */
 public final class Registry {
-    private static final StateMachine<TreePMap<String, Value>, RegistryCommand, RegistryReply>
-            MACHINE = new RegistryMachine<>(RegistryKeys.IN_TREE_MAP);
+    private static final StateMachine<KeyTree, RegistryCommand, RegistryReply> MACHINE =
+            new RegistryMachine();
     private static final Codec<RegistryCommand, RegistryReply> CODEC = new RegistryCodec();
 
     private Registry() {}
 
     /** For nodes with a replica. */
-    public static StateMachine<TreePMap<String, Value>, RegistryCommand, RegistryReply> machine() {
+    public static StateMachine<KeyTree, RegistryCommand, RegistryReply> machine() {
         return MACHINE;
     }
 

@@ -26,23 +26,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The state machine of {@link Registry}, which stores its keys in a map of type {@code S}. */
-final class RegistryMachine<S extends Map<String, Value>>
-        implements StateMachine<S, RegistryCommand, RegistryReply> {
+/** The state machine of {@link Registry}. */
+final class RegistryMachine implements StateMachine<KeyTree, RegistryCommand, RegistryReply> {
     /** Limits the total size of the keys in a listing, so that the reply fits into one message. */
     private static final int LISTING_CHARS_MAX = 32 * 1024;
 
-    private final RegistryKeys<S> keys;
-    private final SnapshotCodec<S> snapshots;
-
-    RegistryMachine(RegistryKeys<S> keys) {
-        this.keys = keys;
-        this.snapshots = new RegistrySnapshots<>(keys);
-    }
+    private final SnapshotCodec<KeyTree> snapshots = new RegistrySnapshots();
 
     @Override
-    public S empty() {
-        return keys.of(KeyTree.EMPTY);
+    public KeyTree empty() {
+        return KeyTree.EMPTY;
     }
 
     @Override
@@ -51,12 +44,13 @@ final class RegistryMachine<S extends Map<String, Value>>
     }
 
     @Override
-    public SnapshotCodec<S> snapshots() {
+    public SnapshotCodec<KeyTree> snapshots() {
         return snapshots;
     }
 
     @Override
-    public Applied<S, RegistryReply> apply(S state, Context context, RegistryCommand command) {
+    public Applied<KeyTree, RegistryReply> apply(
+            KeyTree state, Context context, RegistryCommand command) {
         if (command instanceof Put c) return put(state, context.entryId().index(), c);
         if (command instanceof Delete c) return delete(state, c);
         return new Applied<>(state, query(state, command));
@@ -69,7 +63,7 @@ final class RegistryMachine<S extends Map<String, Value>>
     }
 
     @Override
-    public RegistryReply query(S state, RegistryCommand query) {
+    public RegistryReply query(KeyTree state, RegistryCommand query) {
         if (query instanceof Get q) {
             Value value = state.get(q.key());
             return value == null ? new NotFound() : value;
@@ -80,7 +74,10 @@ final class RegistryMachine<S extends Map<String, Value>>
 
     @Override
     public Optional<RegistryReply> change(
-            S before, Context context, RegistryCommand command, Applied<S, RegistryReply> applied) {
+            KeyTree before,
+            Context context,
+            RegistryCommand command,
+            Applied<KeyTree, RegistryReply> applied) {
         if (command instanceof Put c && applied.reply() instanceof Stored stored) {
             Value value = new Value(stored.version(), c.value());
             return Optional.of(new Changed(c.key(), Optional.of(value)));
@@ -116,7 +113,7 @@ final class RegistryMachine<S extends Map<String, Value>>
         throw new IllegalArgumentException("a write is not a query: nothing is watched by it");
     }
 
-    private Applied<S, RegistryReply> put(S state, Index version, Put c) {
+    private Applied<KeyTree, RegistryReply> put(KeyTree state, Index version, Put c) {
         if (!(c.condition() instanceof Condition.None)) {
             Optional<Index> current = version(state, c.key());
             if (!holds(c.condition(), current)) {
@@ -124,20 +121,20 @@ final class RegistryMachine<S extends Map<String, Value>>
             }
         }
         Value value = new Value(version, c.value());
-        return new Applied<>(keys.plus(state, c.key(), value), new Stored(version));
+        return new Applied<>(state.plus(c.key(), value), new Stored(version));
     }
 
     /** Checks the condition first: a versioned delete of an absent key fails its condition. */
-    private Applied<S, RegistryReply> delete(S state, Delete c) {
+    private Applied<KeyTree, RegistryReply> delete(KeyTree state, Delete c) {
         Optional<Index> current = version(state, c.key());
         if (!holds(c.condition(), current)) {
             return new Applied<>(state, new ConditionFailed(current));
         }
         if (current.isEmpty()) return new Applied<>(state, new NotFound());
-        return new Applied<>(keys.minus(state, c.key()), new Deleted(current.get()));
+        return new Applied<>(state.minus(c.key()), new Deleted(current.get()));
     }
 
-    private Optional<Index> version(S state, String key) {
+    private Optional<Index> version(KeyTree state, String key) {
         return Optional.ofNullable(state.get(key)).map(Value::version);
     }
 
@@ -150,10 +147,9 @@ final class RegistryMachine<S extends Map<String, Value>>
         throw new AssertionError("no rule for " + condition);
     }
 
-    private Listing list(S state, ListKeys q) {
+    private Listing list(KeyTree state, ListKeys q) {
         boolean resumes = q.after().compareTo(q.prefix()) >= 0;
-        var tail =
-                resumes ? keys.from(state, q.after(), false) : keys.from(state, q.prefix(), true);
+        var tail = resumes ? state.from(q.after(), false) : state.from(q.prefix(), true);
         List<Item> items = new ArrayList<>();
         int chars = 0;
         for (Map.Entry<String, Value> e : tail) {

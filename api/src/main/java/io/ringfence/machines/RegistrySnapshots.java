@@ -10,15 +10,9 @@ import java.util.Iterator;
 import java.util.Map;
 
 /** Snapshots of a registry: one record for each key, in key order. */
-final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotCodec<S> {
-    private final RegistryKeys<S> keys;
-
-    RegistrySnapshots(RegistryKeys<S> keys) {
-        this.keys = keys;
-    }
-
+final class RegistrySnapshots implements SnapshotCodec<KeyTree> {
     @Override
-    public Iterator<byte[]> encode(S state) {
+    public Iterator<byte[]> encode(KeyTree state) {
         Iterator<Map.Entry<String, Value>> entries = state.entrySet().iterator();
         return new Iterator<>() {
             @Override
@@ -46,14 +40,14 @@ final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotC
     }
 
     @Override
-    public S decode(Iterator<byte[]> records) {
+    public KeyTree decode(Iterator<byte[]> records) {
         KeyTree.Builder state = new KeyTree.Builder();
         while (records.hasNext()) add(state, records.next());
-        return keys.of(state.build());
+        return state.build();
     }
 
     @Override
-    public void verify(S state, Iterator<byte[]> records) {
+    public void verify(KeyTree state, Iterator<byte[]> records) {
         RecordCheck check = new RecordCheck(records);
         check.entries("the key", state, RegistrySnapshots::entry);
         check.end();

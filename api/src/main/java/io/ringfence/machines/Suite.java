@@ -5,8 +5,6 @@ import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
 import io.ringfence.protocol.Payload;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import org.pcollections.TreePMap;
 
 /**
@@ -20,7 +18,7 @@ public final class Suite {
             "a command of a machine that this version does not know";
 
     private static final StateMachine<State, SuiteCommand, SuiteReply> MACHINE =
-            seenBy(state -> {});
+            seenIn((state, context) -> {});
     private static final Codec<SuiteCommand, SuiteReply> CODEC = new SuiteCodec();
     private static final Codec<LeaseCommand, LeaseReply> LEASES =
             new SuitePartCodec<>(LeaseCommand.class, LeaseReply.class);
@@ -72,28 +70,8 @@ public final class Suite {
 
     /**
      * Returns the same state machine with an observer, which receives each new state of a local
-     * replica.
-     *
-     * @param observer called by the replica's threads; must not block
-     */
-    public static StateMachine<State, SuiteCommand, SuiteReply> seenBy(Consumer<State> observer) {
-        return new SuiteMachine((state, context) -> observer.accept(state));
-    }
-
-    /**
-     * Like {@link #seenBy}, but the observer also receives the replicated time of each state, or 0
-     * for a state from a snapshot.
-     *
-     * @param observer called by the replica's threads; must not block
-     */
-    public static StateMachine<State, SuiteCommand, SuiteReply> seenAt(
-            ObjLongConsumer<State> observer) {
-        return new SuiteMachine((state, context) -> observer.accept(state, context.timeMillis()));
-    }
-
-    /**
-     * Like {@link #seenAt}, but the observer receives the whole context. Its steady time is the one
-     * to compare with {@link Lease#expiresAtMillis}. Both times are 0 for a state from a snapshot.
+     * replica, and its context. The steady time is the one to compare with {@link
+     * Lease#expiresAtMillis}. Both times are 0 for a state from a snapshot.
      *
      * @param observer called by the replica's threads; must not block
      */

@@ -31,8 +31,7 @@ import java.util.function.Function;
 
 /** The state machine of {@link Suite}. */
 final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply> {
-    static final RegistryMachine<KeyTree> REGISTRY =
-            new RegistryMachine<>(RegistryKeys.IN_KEY_TREE);
+    static final RegistryMachine REGISTRY = new RegistryMachine();
 
     private static final State EMPTY =
             new State(

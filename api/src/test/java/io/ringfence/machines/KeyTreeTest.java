@@ -91,7 +91,7 @@ class KeyTreeTest {
         Value first = anyValue(1);
         Value left = anyValue(2);
         Value right = anyValue(3);
-        KeyTree stored = KeyTree.of(new TreeMap<>(Map.of("a", first, "b", first)));
+        KeyTree stored = KeyTree.EMPTY.plus("a", first).plus("b", first);
         assertThat(stored).hasSize(2);
         KeyTree shared = stored.plus("c", first);
 

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import org.pcollections.TreePMap;
 
 /** Compares the hand-written encoding with that of the generated classes. */
 class PlainRecordsTest {
@@ -78,7 +77,7 @@ class PlainRecordsTest {
                             .setValue(ProtoValues.bytes(value.bytes()))
                             .build()
                             .toByteArray();
-            assertThat(Registry.machine().snapshots().encode(TreePMap.singleton(key, value)).next())
+            assertThat(Registry.machine().snapshots().encode(KeyTree.EMPTY.plus(key, value)).next())
                     .isEqualTo(generated);
             assertThat(RegistrySnapshots.entry(generated)).isEqualTo(Map.entry(key, value));
         }

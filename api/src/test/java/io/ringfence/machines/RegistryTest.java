@@ -29,20 +29,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pcollections.TreePMap;
 
 class RegistryTest {
-    private static final StateMachine<TreePMap<String, Value>, RegistryCommand, RegistryReply>
-            MACHINE = Registry.machine();
+    private static final StateMachine<KeyTree, RegistryCommand, RegistryReply> MACHINE =
+            Registry.machine();
 
-    private TreePMap<String, Value> state = MACHINE.empty();
+    private KeyTree state = MACHINE.empty();
     private long index;
 
     private RegistryReply apply(RegistryCommand command) {
         index++;
         Context context = new Context(EntryId.of(7, index), 0, 1, 0, Map.of());
-        Applied<TreePMap<String, Value>, RegistryReply> applied =
-                MACHINE.apply(state, context, command);
+        Applied<KeyTree, RegistryReply> applied = MACHINE.apply(state, context, command);
         state = applied.state();
         return applied.reply();
     }
@@ -120,7 +118,7 @@ class RegistryTest {
     @Test
     void anOlderStateIsUntouchedByLaterCommands() {
         apply(put("x", "a", Condition.NONE));
-        TreePMap<String, Value> before = state;
+        KeyTree before = state;
         apply(put("x", "b", Condition.NONE));
         apply(new Delete("x", Condition.NONE));
         assertThat(MACHINE.query(before, new Get("x"))).isEqualTo(value(1, "a"));
@@ -180,7 +178,7 @@ class RegistryTest {
     @Test
     void aSubmittedQueryIsAnsweredAndChangesNothing() {
         apply(put("x", "a", Condition.NONE));
-        TreePMap<String, Value> before = state;
+        KeyTree before = state;
         assertThat(apply(new Get("x"))).isEqualTo(value(1, "a"));
         assertThat(state).isSameAs(before);
     }
@@ -206,7 +204,7 @@ class RegistryTest {
     }
 
     private Optional<RegistryReply> change(RegistryCommand command) {
-        TreePMap<String, Value> before = state;
+        KeyTree before = state;
         RegistryReply reply = apply(command);
         Context context = new Context(EntryId.of(7, index), 0, 1, 0, Map.of());
         return MACHINE.change(before, context, command, new Applied<>(state, reply));

@@ -15,12 +15,11 @@ import org.pcollections.TreePMap;
 
 /** The built-in codecs accept the records of a state, and no others. */
 class SnapshotVerificationTest {
-    private static final TreePMap<String, RegistryReply.Value> KEYS =
-            TreePMap.from(Map.of("a", value(1), "b", value(2)));
+    private static final KeyTree KEYS = KeyTree.EMPTY.plus("a", value(1)).plus("b", value(2));
     private static final TreePMap<String, Lease> LEASES =
             TreePMap.singleton("l", new Lease("ann", EntryId.of(1, 3), 10, 20));
     private static final Suite.State SUITE =
-            new Suite.State(KeyTree.of(KEYS), LEASES, 7, EphemeralKeys.of(Map.of("a", "l")), true);
+            new Suite.State(KEYS, LEASES, 7, EphemeralKeys.of(Map.of("a", "l")), true);
 
     private static RegistryReply.Value value(int number) {
         return new RegistryReply.Value(Index.of(number), Payload.wrap(new byte[] {(byte) number}));
@@ -49,7 +48,7 @@ class SnapshotVerificationTest {
 
     @Test
     void everyRecordIsVerified() {
-        assertVerifies(new RegistrySnapshots<>(RegistryKeys.IN_TREE_MAP), KEYS);
+        assertVerifies(new RegistrySnapshots(), KEYS);
         assertVerifies(new LeaseSnapshots(), LEASES);
         assertVerifies(Suite.machine().snapshots(), SUITE);
         assertVerifies(AtomicCounter.machine().snapshots(), 7L);

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pcollections.TreePMap;
 
 class SuiteTest {
     private static final StateMachine<Suite.State, SuiteCommand, SuiteReply> MACHINE =
@@ -168,7 +167,7 @@ class SuiteTest {
         List<String> alone = new ArrayList<>();
         Registry.machine()
                 .snapshots()
-                .encode(TreePMap.from(state.keys()))
+                .encode(state.keys())
                 .forEachRemaining(record -> alone.add(HexFormat.of().formatHex(record)));
         assertThat(records(state)).isEqualTo(alone);
         assertThat(decoded(alone).keys().get("k").bytes()).isEqualTo(Payload.utf8("hi"));
