@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param timeMillis the replicated time, which stamps the next entry
  * @param agreedMillis the latest time that a majority of the voters' wall clocks has reached
  * @param differenceMillis by replica: how far its wall clock is ahead of the agreed time, or behind
- *     it if negative. Members that do not respond, or that run an earlier build, are missing
+ *     it if negative. Members that do not respond are missing
  * @param warnings a human-readable sentence for each clock that differs by more than two seconds
  */
 public record ClockStatus(

@@ -15,11 +15,9 @@ import java.util.Optional;
  *     version
  * @param oldest the lowest version of a command in its log
  * @param halted why the replica has stopped applying entries, if it met one that it cannot apply
- * @param knownFormat the highest data format that the replica reports. It is 0 for a build that is
- *     older than data formats, and for a built-in state machine on a build before format 3
+ * @param knownFormat the highest data format that the replica reports
  * @param format the active data format, as the replica's log says
- * @param knownShape the id of the shape of its release's types. It is empty for codecs of your own,
- *     and for a build before data format 4
+ * @param knownShape the id of the shape of its release's types. It is empty for codecs of your own
  * @param shape the id of the active shape, as the replica's log says; empty if there is none
  * @param manual whether its node has {@code ringfence.activation = manual}
  * @param rolledBack whether its release is from before the active one

@@ -36,8 +36,7 @@ public interface GroupClient<C, R> {
 
     /**
      * Submits a command with a few strings, such as the name of a user. {@link Context#metadata},
-     * the events in outboxes and the inspector show them. They are dropped while a member of the
-     * group runs a build before data format 3.
+     * the events in outboxes and the inspector show them.
      *
      * @param metadata at most 16 keys, and 2,048 characters in all; otherwise the outcome is {@code
      *     Rejected(BadRequest)}

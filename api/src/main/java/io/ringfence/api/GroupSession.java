@@ -47,8 +47,7 @@ public interface GroupSession<C, R> extends Submitter<C, R> {
     /**
      * Closes the session, which frees its slot at once. Otherwise a session stays until its TTL
      * expires, or until it is evicted. Call this after the last command has its outcome. Later
-     * commands are {@code Rejected(BadRequest)}. While a replica may run an older version, the
-     * session only expires by its TTL. Never completes exceptionally.
+     * commands are {@code Rejected(BadRequest)}. Never completes exceptionally.
      *
      * @param within at most a day
      */

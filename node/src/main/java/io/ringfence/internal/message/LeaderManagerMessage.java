@@ -23,8 +23,7 @@ public interface LeaderManagerMessage {
     /**
      * Asks the leader's node to hand over to the successor.
      *
-     * @param at the sender. Earlier releases read it as the member that must leave the cluster, so
-     *     they are never sent this message
+     * @param at the sender
      */
     record YieldLeadership(UniqueAddress at, ReplicaId successor)
             implements LeaderManagerMessage, Wire {}
