@@ -12,7 +12,6 @@ import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.RingfenceClient;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.ServingState;
@@ -31,30 +30,6 @@ import java.util.concurrent.Executors;
 public final class Main {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Codec<Shop.Command, Shop.Reply> CODEC = new Machine().codec();
-
-    /** Of a service of another release, whose commands may be unknown here. */
-    private static final Codec<byte[], byte[]> AS_IT_IS =
-            new Codec<>() {
-                @Override
-                public byte[] encodeCommand(byte[] command) {
-                    return command;
-                }
-
-                @Override
-                public byte[] decodeCommand(byte[] bytes) {
-                    return bytes;
-                }
-
-                @Override
-                public byte[] encodeReply(byte[] reply) {
-                    return reply;
-                }
-
-                @Override
-                public byte[] decodeReply(byte[] bytes) {
-                    return bytes;
-                }
-            };
 
     private final ReplicaHost<Shop.Command, Shop.Reply> shop;
 
@@ -101,11 +76,6 @@ public final class Main {
                     session == null
                             ? replies(shop.submit(CODEC.decodeCommand(body), within))
                             : replies(inSession(exchange, CODEC.decodeCommand(body), within));
-            case "/raw" ->
-                    RingfenceClient.get(shop.system())
-                            .group("shop", AS_IT_IS)
-                            .submit(body, within)
-                            .thenApply(o -> o.map(reply -> JSON.nullNode()));
             case "/query" -> replies(shop.query(CODEC.decodeCommand(body), within));
             case "/own" ->
                     replies(here().query(CODEC.decodeCommand(body), Consistency.LOCAL, within));

@@ -33,7 +33,7 @@ class SeatsFaultsIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException, SQLException {
-        release = SeatsRelease.second();
+        release = SeatsRelease.compile();
         service = new SeatsService("seats-faults");
         cluster = service.cluster;
         partners = service.partners;
@@ -85,7 +85,7 @@ class SeatsFaultsIT {
                     + " restore; a kill during a call repeats the key")
     void eachTimerFiresOnceAndInOrder() {
         List<String> acknowledged = new ArrayList<>();
-        try (SeatsLoad load = new SeatsLoad(service, "B", false)) {
+        try (SeatsLoad load = new SeatsLoad(service, "B")) {
             Node killed = killTheLeaderDuringACall();
             load.awaitMore();
             service.start(List.of(killed), release);

@@ -78,10 +78,6 @@ final class SeatsPartners implements AutoCloseable {
                 url, postgres.database().user(), postgres.database().password());
     }
 
-    void acceptConnections(boolean accepts) throws SQLException {
-        administer("ALTER DATABASE seats ALLOW_CONNECTIONS " + accepts);
-    }
-
     private void administer(String command) throws SQLException {
         try (Connection sql = postgres.database().connect(TestCluster.FORMING);
                 Statement statement = sql.createStatement()) {

@@ -53,7 +53,7 @@ final class SeatsService implements AutoCloseable {
     void start(List<Node> nodes, SeatsRelease release, String... options) {
         Application application =
                 new Application(
-                        release.jar(),
+                        NodeProcess.jar(),
                         List.of(
                                 release.classes(),
                                 SeatsRelease.EXAMPLE.resolve("src/main/resources")),
@@ -75,12 +75,6 @@ final class SeatsService implements AutoCloseable {
         cluster.await(
                 node.replica() + " is ready",
                 () -> node.get("/health/ready").path("ready").asBoolean());
-    }
-
-    /** Stops the node gracefully, and starts it with that release. */
-    void replace(Node node, SeatsRelease release) {
-        cluster.stop(node.replica());
-        start(List.of(node), release);
     }
 
     /** The status of the response; 504 without one. */

@@ -14,9 +14,7 @@ public enum ShopRelease {
     EVENTS_ONE("one", "events"),
     EVENTS_TWO("two", "events"),
     COMMANDS_ONE("one", "commands"),
-    COMMANDS_TWO("two", "versions"),
-    EVENTS_VALUES("values", "events"),
-    COMMANDS_VALUES("values", "commands");
+    COMMANDS_TWO("two", "versions");
 
     private final String state;
     private final String machine;
@@ -32,11 +30,7 @@ public enum ShopRelease {
      * @param user a name that no concurrent test uses
      */
     public Application compile(String user) throws IOException {
-        return compile(user, NodeProcess.jar());
-    }
-
-    /** Compiles the release against that build of Ringfence. */
-    public Application compile(String user, Path jar) throws IOException {
+        Path jar = NodeProcess.jar();
         List<Path> sources =
                 List.of(
                         source("program", "Main"),

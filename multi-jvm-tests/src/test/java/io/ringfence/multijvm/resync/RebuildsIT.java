@@ -113,9 +113,9 @@ class RebuildsIT {
     }
 
     @Test
-    @DisplayName("N11 leaders of this build and of an earlier one rebuild each other's replicas")
+    @DisplayName("N11 leaders of this build and of the last release rebuild each other's replicas")
     void anEarlierBuildRebuildsAndIsRebuilt() throws IOException {
-        Path released = ReleasedBuild.of("e596c5c9").jar();
+        Path released = ReleasedBuild.get().jar();
         tills.start("r1");
         tills.start("r2", 0, released);
         tills.start("r3", 1, released);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
  */
 class PartitionedReleasesIT {
     private static final int PARTITIONS = 4;
+    private static final int RELEASED_FORMAT = 5;
     private static final int FORMAT = 6;
 
     private static final String PARKED = "messages.parked";
@@ -68,26 +69,10 @@ class PartitionedReleasesIT {
 
     @Test
     @DisplayName(
-            "E13 a group learns the shape of its builders and initial values, and refuses a release"
+            "E13 partitions are upgraded with their builders and initial values, and refuse a release"
                     + " without a field: no transfer fails, and no dead letter is lost")
     void noReleaseStopsATransfer() throws IOException {
-        upgradeFrom(released().jar(), 4);
-    }
-
-    @Test
-    @Tag("release")
-    @DisplayName("E12 a group of the last release without shapes learns its first shape")
-    void aGroupLearnsItsFirstShape() throws IOException {
-        upgradeFrom(ReleasedBuild.of("95d03993").jar(), 3);
-    }
-
-    @Test
-    @Tag("release")
-    void aGroupOfTheFirstBuildOfDataFormat5IsUpgraded() throws IOException {
-        upgradeFrom(ReleasedBuild.of("abdd78a3").jar(), 5);
-    }
-
-    private void upgradeFrom(Path earlierJar, int earlierFormat) throws IOException {
+        Path earlierJar = released().jar();
         Path jar = NodeProcess.jar();
         Application earlier = ledger.release(earlierJar, LedgerRelease.FIRST.compile(earlierJar));
         Application first = earlier.withJar(jar);
@@ -101,7 +86,7 @@ class PartitionedReleasesIT {
             snapshot();
             leaveDeadLetters();
             List<String> givenUp = attempts();
-            upgradeRingfence(first, earlierFormat);
+            upgradeRingfence(first);
             retryDeadLetters(givenUp);
             assertRefused("r4", withoutText);
             assertNothingWasLost();
@@ -173,7 +158,7 @@ class PartitionedReleasesIT {
     }
 
     /** While two nodes are down, messages wait, and pass from an earlier leader to a later one. */
-    private void upgradeRingfence(Application first, int earlierFormat) {
+    private void upgradeRingfence(Application first) {
         assertThat(ledger.first().process().ask("note", accounts.get(0))).startsWith("Done");
         replace("r1", first);
         List<Integer> unserved = partitionsOn("r3", "r4");
@@ -190,7 +175,7 @@ class PartitionedReleasesIT {
         cluster.start("r3", first);
         cluster.start("r4", first);
         pause("three nodes have this build");
-        awaitFormat(earlierFormat);
+        awaitFormat(RELEASED_FORMAT);
         // The replicas of both builds compare their digests.
         snapshot();
         pause("both builds have taken snapshots");

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Entities and their timers go from the last release into segments, which then suffer faults. All
- * of that happens under load, and a node leads after its fault, so that its segments are read.
+ * Entities and their timers are upgraded from the last release, and their segments suffer faults.
+ * All of that happens under load, and a node leads after its fault, so that its segments are read.
  */
 class SegmentsIT {
     private static final int FEW = 2_000;
@@ -123,7 +123,7 @@ class SegmentsIT {
 
     @Test
     @Tag("release")
-    @DisplayName("E15 backups of the last release and of segments have all entities and timers")
+    @DisplayName("E15 backups of the last release and of this build have all entities and timers")
     void backupsOfBothFormatsAreRestored() throws IOException {
         prepare("segments-backups", FEW);
         cluster.nodes().forEach(node -> counters.start(node, earlier));
@@ -166,7 +166,7 @@ class SegmentsIT {
         counters.snapshot();
         ending.accept(r1);
         restart(r1, today);
-        counters.awaitFormat(4);
+        counters.awaitFormat(5);
         ending.accept(r3);
         restart(r3, today);
         counters.awaitFormat(6);

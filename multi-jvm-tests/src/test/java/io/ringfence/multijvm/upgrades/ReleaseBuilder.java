@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds an earlier commit once, and keeps it below {@code target/released}.
+ * Builds the last release once, and keeps it below {@code target/released}.
  *
  * <p>{@code .ci/run} launches this source file while the unit tests wait, so it may use only the
  * JDK.
  */
 final class ReleaseBuilder {
-    /** What today's build has to go on with. A release puts its own here. */
-    static final String LAST_RELEASE = "2cfcc64f";
+    /** The only commit from which a rolling upgrade, and a rollback to it, must work. */
+    static final String LAST_RELEASE = "abdd78a3";
 
     private static final Path BUILDS = Path.of("target", "released").toAbsolutePath();
     private static final long STEP_MINUTES = 30;
@@ -35,36 +35,32 @@ final class ReleaseBuilder {
 
     /** Builds the last release. The working directory is that of this module. */
     public static void main(String[] arguments) throws IOException {
-        build(LAST_RELEASE);
+        build();
     }
 
     /** Returns the root of the built sources; empty if the checkout's history lacks the commit. */
-    static synchronized Optional<Path> build(String commit) throws IOException {
-        Path built = Files.createDirectories(BUILDS).resolve(commit);
+    static synchronized Optional<Path> build() throws IOException {
+        Path built = Files.createDirectories(BUILDS).resolve(LAST_RELEASE);
         try (FileChannel lock = FileChannel.open(BUILDS.resolve("lock"), CREATE, WRITE)) {
             // Another process may be building the same commit.
             lock.lock();
             if (Files.exists(built)) return Optional.of(built);
-            List<String> exists = List.of("git", "cat-file", "-e", commit + "^{commit}");
+            List<String> exists = List.of("git", "cat-file", "-e", LAST_RELEASE + "^{commit}");
             if (!succeeds(exists, BUILDS)) return Optional.empty();
             Path unfinished = Files.createTempDirectory(BUILDS, "unfinished");
-            buildIn(unfinished, commit);
+            buildIn(unfinished);
             return Optional.of(Files.move(unfinished, built, StandardCopyOption.ATOMIC_MOVE));
         }
     }
 
-    private static void buildIn(Path directory, String commit) throws IOException {
+    private static void buildIn(Path directory) throws IOException {
         String archive = "--output=" + directory.resolve("released.tar");
-        run(List.of("git", "-C", "../../..", "archive", archive, commit), BUILDS);
+        run(List.of("git", "-C", "../../..", "archive", archive, LAST_RELEASE), BUILDS);
         run(List.of("tar", "xf", "released.tar"), directory);
         // The linter takes most of the time of a build, and changes no class.
         Path pom = directory.resolve("pom.xml");
         Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*", ""));
-        // The module that makes the jar of a node, and the one that it does not depend on.
-        String modules = Files.exists(directory.resolve("app")) ? "app,testkit" : "node";
-        // Only the comparison of the API needs the starter.
-        if (commit.equals(LAST_RELEASE)) modules += ",spring-boot-starter";
-        run(maven(modules), directory);
+        run(maven("app,testkit,spring-boot-starter"), directory);
     }
 
     /** In a test, this is the Maven that runs the test, with its repository. */

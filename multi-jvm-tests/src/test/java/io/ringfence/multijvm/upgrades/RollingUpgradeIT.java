@@ -3,9 +3,9 @@ package io.ringfence.multijvm.upgrades;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.MemberRequests;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.ReplicaView;
@@ -46,11 +46,22 @@ class RollingUpgradeIT {
     /** More than replicas keep of the log behind a snapshot. */
     private static final int PAST_THE_LOG = 600;
 
-    /** The last release whose members could not change. */
-    private static final String BEFORE_MEMBERS = "b71b9fcb";
+    private static final int RELEASED_FORMAT = 5;
 
     private static final ClusterPlan PLAN =
             ClusterPlan.three("upgrade").withProfile("default").withConfig("short-log.conf");
+
+    /** The last step activates the data format of the current build. */
+    private static final List<Step> STEPS =
+            List.of(
+                    new Step("r1", false),
+                    new Step("r2", false),
+                    new Step("r1", true),
+                    new Step("r3", false),
+                    new Step("r1", false));
+
+    /** Replaces a node by one of the current build, or by one of the release. */
+    private record Step(String replica, boolean rollsBack) {}
 
     @BuildsAhead.Build
     static ReleasedBuild released() throws IOException {
@@ -59,26 +70,11 @@ class RollingUpgradeIT {
 
     @Test
     @DisplayName(
-            "all nodes of the release are upgraded in turn under load: no client sees an error from"
-                    + " a new node, nothing is lost, and leases last their time")
-    void aRollingUpgradeCausesNoClientErrors() throws IOException {
-        upgradeFrom(released());
-    }
-
-    @Test
-    @Tag("release")
-    @DisplayName("a rolling upgrade also works from the last release without membership changes")
-    void aRollingUpgradeWorksFromAnOlderRelease() throws IOException {
-        upgradeFrom(ReleasedBuild.of(BEFORE_MEMBERS));
-    }
-
-    @Test
-    @Tag("release")
-    void aRollingUpgradeWorksFromTheFirstBuildOfDataFormat5() throws IOException {
-        upgradeFrom(ReleasedBuild.of("abdd78a3"));
-    }
-
-    private static void upgradeFrom(ReleasedBuild released) {
+            "the nodes of the release are upgraded in turn under load, and one is rolled back"
+                    + " before the activation: no client sees an error, nothing is lost, and leases"
+                    + " last their time")
+    void aRollingUpgradeAndItsRollbackCauseNoClientErrors() throws IOException {
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             long first = cluster.awaitConverged(TestCluster.FORMING).commitIndex() + 1;
@@ -90,22 +86,33 @@ class RollingUpgradeIT {
                     SessionLoad sessions = SessionLoad.startEndless(cluster, "sessions", 2)) {
                 List<Stop> stops = new ArrayList<>();
                 UpgradeLeases leases = new UpgradeLeases(cluster);
-                for (Node node : cluster.nodes()) {
-                    askAll(cluster, node.replica(), older, newer);
+                for (Step step : STEPS) {
+                    Node node = cluster.node(step.replica());
+                    String round = "step-" + stops.size();
+                    askAll(cluster, round, older, newer);
                     load.awaitMore(WRITES, TestCluster.FAILOVER);
-                    // The current build starts from a snapshot of the release.
+                    // The next build starts from a snapshot of the previous one.
                     cluster.snapshot();
-                    CompletableFuture<Void> abandoned = leases.abandon(node.replica());
+                    CompletableFuture<Void> abandoned = leases.abandon(round);
+                    cluster.await(
+                            "the data format of the release is active",
+                            () -> format(node) == RELEASED_FORMAT);
                     long begunNanos = System.nanoTime();
+                    lead(node);
+                    load.awaitMore(WRITES, TestCluster.FAILOVER);
                     assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
                     stops.add(new Stop(begunNanos, System.nanoTime()));
                     load.awaitMore(WRITES, TestCluster.FAILOVER);
-                    cluster.start(node.replica());
+                    if (step.rollsBack()) released.start(cluster, node);
+                    else cluster.start(node.replica());
                     abandoned.join();
                     cluster.awaitBack(node.replica(), TestCluster.FORMING);
                     sessions.awaitMore(WRITES, TestCluster.FAILOVER);
                     leases.assertHeld();
                 }
+                cluster.await(
+                        "a later data format is active",
+                        () -> format(cluster.node("r1")) > RELEASED_FORMAT);
                 askAll(cluster, "all", older, newer);
                 Tally tally = load.stop();
                 Map<Ticket, Attempt> inSessions = sessions.stop();
@@ -129,8 +136,18 @@ class RollingUpgradeIT {
         }
     }
 
+    private static void lead(Node node) {
+        NodeClient client = node.client().within(TestCluster.FAILOVER);
+        String to = "{\"to\":\"" + node.replica() + "\"}";
+        Await.done(node.replica() + " leads", () -> client.lead("transfer", to));
+    }
+
+    private static int format(Node node) {
+        return node.get("/v1/status").at("/rules/format").asInt();
+    }
+
     /**
-     * The interval in which a node of the release stopped. A request in flight at its leader may
+     * The interval in which a node became the leader, and stopped. A request in flight there may
      * get an unknown outcome.
      */
     private record Stop(long begunNanos, long endedNanos) {
@@ -147,7 +164,7 @@ class RollingUpgradeIT {
             "M19 replicas of the release and of the current build send one another snapshots, lead"
                     + " one another, and respond alike")
     void eachVersionRebuildsAndLeadsTheOther() throws Exception {
-        ReleasedBuild released = ReleasedBuild.of(BEFORE_MEMBERS);
+        ReleasedBuild released = released();
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             cluster.awaitConverged(TestCluster.FORMING);
@@ -156,10 +173,9 @@ class RollingUpgradeIT {
                 cluster.killAndWipe("r1");
                 cluster.start("r1");
                 awaitSnapshot(cluster, "r1");
-                ReleasedBuild.leadAfterStepDowns(cluster, "r1");
+                lead(cluster.node("r1"));
                 load.awaitMore(50, OUTCOMES);
                 assertAnswersOfTheRelease(cluster.node("r2"), cluster.node("r1"), "http.txt");
-                assertNoMembersChange(cluster);
 
                 cluster.stop("r2");
                 cluster.start("r2");
@@ -168,7 +184,6 @@ class RollingUpgradeIT {
                 released.start(cluster, cluster.node("r3"));
                 awaitSnapshot(cluster, "r3");
                 load.awaitMore(50, OUTCOMES);
-                assertNoMembersChange(cluster);
 
                 Tally tally = new Tally("mixed", List.copyOf(load.stop().values()));
                 Report.line("replicas of two versions: %s", tally);
@@ -186,24 +201,6 @@ class RollingUpgradeIT {
 
     @Test
     @Tag("release")
-    @DisplayName("M20 the release refuses the data of a group whose members changed, and keeps it")
-    void theReleaseRefusesChangedMembers() throws IOException {
-        ReleasedBuild released = ReleasedBuild.of(BEFORE_MEMBERS);
-        try (TestCluster cluster = TestCluster.start(ClusterPlan.one("downgrade"))) {
-            Node node = cluster.node("r1");
-            assertThat(MemberRequests.of(cluster).change("add", "r9")).containsExactly("r1");
-            node.client().put("kept", "value").done();
-            cluster.stop("r1");
-            released.start(cluster, node);
-            assertThat(node.process().exitCode(TestCluster.FORMING)).isEqualTo(1);
-            cluster.start("r1");
-            cluster.awaitLeader(TestCluster.FORMING);
-            assertThat(node.client().get("kept").done().text()).isEqualTo("value");
-        }
-    }
-
-    @Test
-    @Tag("release")
     void theRoutesAndFieldsOfTheLastReleaseStay() throws Exception {
         try (TestCluster older = TestCluster.prepare(ClusterPlan.one("routes-older"));
                 TestCluster newer = TestCluster.start(ClusterPlan.one("routes-newer"))) {
@@ -213,13 +210,6 @@ class RollingUpgradeIT {
                 assertAnswersOfTheRelease(older.node("r1"), newer.node("r1"), requests);
             }
         }
-    }
-
-    /** M19: whichever node leads, an older version would not know the new voters. */
-    private static void assertNoMembersChange(TestCluster cluster) {
-        NodeClient today = cluster.node("r1").client();
-        assertThat(new MemberRequests(() -> today).refusal("add", "r9"))
-                .contains("runs a release that does not support membership changes: upgrade it");
     }
 
     private static void awaitSnapshot(TestCluster cluster, String replica) {
