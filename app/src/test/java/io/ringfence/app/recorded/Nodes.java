@@ -41,7 +41,6 @@ final class Nodes implements AutoCloseable {
               jmx.enabled = off
               gossip-interval = 200 ms
               leader-actions-interval = 100 ms
-              seed-node-timeout = 1 s
               shutdown-after-unsuccessful-join-seed-nodes = 2 minutes
               failure-detector.acceptable-heartbeat-pause = 20 s
             }
@@ -58,6 +57,7 @@ final class Nodes implements AutoCloseable {
         Config settings =
                 ConfigFactory.parseString(
                         SETTINGS + "ringfence.clock-offset = " + offset + "\n" + moreSettings);
+        // With one seed, a node that starts slowly cannot cause a second cluster.
         String[] addresses =
                 IDS.stream().map(id -> "127.0.0.1:" + TestPorts.free()).toArray(String[]::new);
         for (String id : IDS) {
@@ -70,7 +70,7 @@ final class Nodes implements AutoCloseable {
                     id,
                     setup.withOverrides(settings)
                             .withNode(id, addresses[IDS.indexOf(id)])
-                            .withSeeds(addresses));
+                            .withSeeds(addresses[0]));
         }
     }
 

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,8 +68,8 @@ class PartitionedReleasesIT {
 
     @Test
     @DisplayName(
-            "E13 partitions are upgraded with their builders and initial values, and refuse a release"
-                    + " without a field: no transfer fails, and no dead letter is lost")
+            "E13 partitions are upgraded with their builders and initial values, and refuse a"
+                    + " release without a field: no transfer fails, and no dead letter is lost")
     void noReleaseStopsATransfer() throws IOException {
         Path earlierJar = released().jar();
         Path jar = NodeProcess.jar();
