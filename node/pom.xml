@@ -160,9 +160,11 @@
                                 <include>io/ringfence/ReadModel.class</include>
                                 <include>io/ringfence/CapturedLog.class</include>
                                 <include>io/ringfence/Disk*.class</include>
+                                <include>io/ringfence/Eventually.class</include>
                                 <include>io/ringfence/Ledger*.class</include>
                                 <include>io/ringfence/Secret.class</include>
                                 <include>io/ringfence/SmallDisk.class</include>
+                                <include>io/ringfence/TestHosts.class</include>
                                 <include>io/ringfence/TestMember.class</include>
                                 <include>io/ringfence/TcpProxy*.class</include>
                                 <include>io/ringfence/TestPorts.class</include>

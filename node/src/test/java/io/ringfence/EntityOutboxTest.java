@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,10 +23,7 @@ import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.outbox.Published;
-import io.ringfence.persistence.DataDirectory;
-import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.Envelope;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -48,7 +46,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** The outboxes, dead letters, metadata and traces of entities. */
 class EntityOutboxTest {
@@ -63,11 +60,9 @@ class EntityOutboxTest {
     private static final Set<String> FAILING = ConcurrentHashMap.newKeySet();
 
     private static final CountDownLatch SLOW = new CountDownLatch(1);
-    private static final PGSimpleDataSource MODEL = new PGSimpleDataSource();
 
     @TempDir private static Path root;
-    private static DataDirectory files;
-    private static EmbeddedPostgres postgres;
+    private static ReadModel model;
     private static ReplicaHost<?, ?> host;
 
     record Write(String diary, String outbox, String text) {}
@@ -113,21 +108,13 @@ class EntityOutboxTest {
 
     @BeforeAll
     static void start() throws Exception {
-        files = DataDirectory.open(root.resolve("model"), "model", ReplicaId.of("model"));
-        postgres = EmbeddedPostgres.start(files);
-        MODEL.setUrl(postgres.database().jdbcUrl());
-        MODEL.setUser(postgres.database().user());
-        MODEL.setPassword(postgres.database().password());
+        model = new ReadModel(root.resolve("model"));
         ObservationRegistry traces = ObservationRegistry.create();
         traces.observationConfig().observationHandler(new Tracer("r1", SPANS));
         var policy = DeliveryPolicy.DEFAULT.withConcurrencyByEntity(4).withAttempts(1);
         var byText = DeliveryPolicy.DEFAULT.withConcurrency(4, Written::text);
-        String address = "127.0.0.1:" + TestPorts.free();
         host =
-                ReplicaSetup.of(SHOP, root.resolve("r1"))
-                        .withOverrides(TestSettings.PARTITIONS)
-                        .withNode("r1", address)
-                        .withSeeds(address)
+                TestHosts.alone(SHOP, root.resolve("r1"), TestSettings.PARTITIONS)
                         .withObservations(traces)
                         .withOutbox(
                                 SHOP,
@@ -153,15 +140,17 @@ class EntityOutboxTest {
                         .withOutbox(
                                 SHOP,
                                 EntityOutbox.jdbc(
-                                        "report", Written.class, MODEL, EntityOutboxTest::insert))
+                                        "report",
+                                        Written.class,
+                                        model.source(),
+                                        EntityOutboxTest::insert))
                         .start();
     }
 
     @AfterAll
     static void stop() {
         host.close();
-        postgres.stop();
-        files.close();
+        model.close();
     }
 
     private static Optional<Object> note(String key, Published<? extends Event> next)
@@ -188,8 +177,7 @@ class EntityOutboxTest {
     }
 
     private static void awaitCalls(String key, String... texts) {
-        TestMember.await(
-                host.system(),
+        await(
                 () ->
                         assertThat(CALLS)
                                 .filteredOn(call -> call.startsWith(key + ":"))
@@ -202,8 +190,7 @@ class EntityOutboxTest {
     }
 
     private static void awaitDelivered(String outbox, long deadLetters) {
-        TestMember.await(
-                host.system(),
+        await(
                 () -> {
                     List<OutboxStatus> found =
                             all(host.partitioned(SHOP).outboxes(TIMEOUT))
@@ -310,7 +297,7 @@ class EntityOutboxTest {
 
     @Test
     void aReadModelGetsEachEventOfItsTypeOnce() throws SQLException {
-        try (Connection sql = MODEL.getConnection();
+        try (Connection sql = model.source().getConnection();
                 Statement statement = sql.createStatement()) {
             statement.execute("CREATE TABLE report (line TEXT)");
             FAILING.add("y");
@@ -348,7 +335,7 @@ class EntityOutboxTest {
                         EntityOutbox.jdbc(
                                 "own",
                                 Object.class,
-                                MODEL,
+                                model.source(),
                                 (sql, key, next) -> seen.add(next.event())));
 
         ((Outbox.Each<EntityEvent, Object>) each).handler().handle(stored).ifPresent(seen::add);

@@ -4,7 +4,6 @@ import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
@@ -52,16 +51,8 @@ class FullGroupTest {
     @Test
     void aHostWithoutASessionDeletesInAFullGroupAndGrowsAgainWithRoom(@TempDir Path root)
             throws InterruptedException {
-        String settings =
-                """
-                ringfence.replica = r1
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = %1$d }
-                akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%1$d"]
-                """
-                        .formatted(TestPorts.free());
-        var config = ConfigFactory.parseString(settings).withFallback(TestSettings.QUICK_CLUSTER);
-        try (var host =
-                ReplicaHost.start(Group.of("names", new Names()).withVoters("r1"), root, config)) {
+        var names = Group.of("names", new Names()).withVoters("r1");
+        try (var host = TestHosts.alone(names, root, TestSettings.QUICK_CLUSTER).start()) {
             outcome(host.query("size", TIMEOUT)).orElseThrow();
             GroupHandle<String, Integer> group = host.group().toCompletableFuture().join();
             for (String name : List.of("+a", "+b")) {

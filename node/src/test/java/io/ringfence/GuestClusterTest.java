@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.done;
 import static io.ringfence.api.Consistency.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -102,8 +103,7 @@ class GuestClusterTest {
         GroupHandle<RegistryCommand, RegistryReply> there =
                 replicas.get(3).group().toCompletableFuture().join();
         done(there.change(MemberChange.add("r4"), TIMEOUT));
-        TestMember.await(
-                member,
+        await(
                 () ->
                         assertThat(done(there.query(new Get("k7"), LOCAL, TIMEOUT)))
                                 .isInstanceOf(RegistryReply.Value.class));

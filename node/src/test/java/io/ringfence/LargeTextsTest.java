@@ -3,6 +3,7 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
@@ -48,13 +49,13 @@ class LargeTextsTest {
     }
 
     private void fillAndRestart(String options) throws Exception {
-        String address = "127.0.0.1:" + TestPorts.free();
+
         for (String run : new String[] {"first", "second"}) {
             Path output = root.resolve(run);
             Path data = root.resolve("r1");
             String all = options + " -XX:+ExitOnOutOfMemoryError";
             Process node =
-                    TestJvm.of(all, Texts.class, data.toString(), address, run)
+                    TestJvm.of(all, Texts.class, data.toString(), run)
                             .redirectOutput(output.toFile())
                             .start();
             try {
@@ -81,15 +82,15 @@ class LargeTextsTest {
     /** Runs in the other JVM. */
     public static final class Texts implements EventSourced<State, Put, Put, Integer> {
         /**
-         * @param args the data directory, the node's address, and a prefix for the keys
+         * @param args the data directory and a prefix for the keys
          */
         public static void main(String[] args) throws Exception {
             var group = Group.of("texts", new Texts()).withVoters("r1");
-            var setup = ReplicaSetup.of(group, Path.of(args[0]));
-            var host = setup.withNode("r1", args[1]).withSeeds(args[1]).start();
+            var setup = TestHosts.alone(group, Path.of(args[0]), ConfigFactory.empty());
+            var host = setup.start();
             String outcome = "";
             for (int key = 0; !outcome.contains("full=true"); key++) {
-                Put put = new Put(args[2] + key, key + TEXT);
+                Put put = new Put(args[1] + key, key + TEXT);
                 outcome = host.submit(put, WITHIN).toCompletableFuture().join().toString();
             }
             String reported = outcome.replaceAll(".* used (\\d+ %).*", "$1");

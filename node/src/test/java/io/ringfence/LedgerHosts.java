@@ -1,9 +1,9 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Ledger.Command;
 import io.ringfence.Ledger.Totals;
@@ -20,26 +20,18 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Hosts of a partitioned {@link Ledger} in this JVM, each with its own PostgreSQL. */
-public final class LedgerHosts implements AutoCloseable {
+/** Hosts of a partitioned {@link Ledger} in this JVM. */
+public final class LedgerHosts extends TestHosts {
     public final Ledger machine = new Ledger();
     public final Group<?, Command, Totals> group;
-    private final Path root;
-    private final Map<String, Integer> ports = new TreeMap<>();
-    private final Map<String, ReplicaHost<Command, Totals>> hosts = new TreeMap<>();
     private final Map<String, Group<?, Command, Totals>> groups = new TreeMap<>();
-    private final TestMember waiting = new TestMember(ConfigFactory.load());
-    private List<String> seedNodes;
 
     public LedgerHosts(Path root, int partitions, String... voters) {
-        this.root = root;
-        this.seedNodes = List.of(voters);
+        super(root, TestSettings.PARTITIONS, List.of(voters));
         this.group = Group.of("ledger", machine).withPartitions(partitions).withVoters(voters);
-        for (String voter : voters) ports.put(voter, TestPorts.free());
     }
 
-    public ReplicaHost<Command, Totals> start(String node, String settings)
-            throws InterruptedException {
+    public ReplicaHost<Command, Totals> start(String node, String settings) {
         return start(node, group, settings, setup -> setup);
     }
 
@@ -47,44 +39,16 @@ public final class LedgerHosts implements AutoCloseable {
             String node,
             Group<?, Command, Totals> own,
             String settings,
-            UnaryOperator<ReplicaSetup<Command, Totals>> more)
-            throws InterruptedException {
-        int port = ports.computeIfAbsent(node, any -> TestPorts.free());
-        Config over = ConfigFactory.parseString(settings).withFallback(TestSettings.PARTITIONS);
-        ReplicaSetup<Command, Totals> setup =
-                ReplicaSetup.of(own, root.resolve(node))
-                        .withOverrides(over)
-                        .withNode(node, "127.0.0.1:" + port)
-                        .withSeeds(seeds().toArray(String[]::new));
+            UnaryOperator<ReplicaSetup<Command, Totals>> more) {
         groups.put(node, own);
-        hosts.put(node, more.apply(setup).start());
-        return hosts.get(node);
+        return start(
+                more.apply(setup(node, own).withOverrides(ConfigFactory.parseString(settings))));
     }
 
-    /** The seeds of the nodes that start from now on, instead of the initial nodes. */
-    public void seedWith(String... nodes) {
-        seedNodes = List.of(nodes);
-    }
-
-    /** No node leaves the cluster, or hands over its leaders. */
-    public void crashAll() {
-        hosts.values().forEach(host -> host.system().terminate());
-        hosts.values().parallelStream().forEach(ReplicaHost::close);
-        hosts.clear();
-    }
-
-    public List<String> seeds() {
-        return seedNodes.stream()
-                .map(voter -> "akka://ringfence@127.0.0.1:" + ports.get(voter))
-                .toList();
-    }
-
-    public void stop(String node) {
-        hosts.remove(node).close();
-    }
-
+    @Override
+    @SuppressWarnings("unchecked") // the first group of each host is a ledger
     public ReplicaHost<Command, Totals> host(String node) {
-        return hosts.get(node);
+        return (ReplicaHost<Command, Totals>) super.host(node);
     }
 
     public HostedPartitions<Command, Totals> client(String node) {
@@ -128,15 +92,5 @@ public final class LedgerHosts implements AutoCloseable {
 
     public void awaitArrived(String node, long transfers) {
         await(() -> assertThat(totals(client(node))).isEqualTo(Totals.after(transfers)));
-    }
-
-    public void await(Runnable assertion) {
-        waiting.await(assertion);
-    }
-
-    @Override
-    public void close() {
-        hosts.values().parallelStream().forEach(ReplicaHost::close);
-        waiting.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -103,8 +104,7 @@ class MessagesDrainTest {
 
     private void awaitReplies(long count) {
         assertThat(count).isPositive();
-        hosts.await(
-                () -> assertThat(LedgerHosts.totals(ledger).received() - before).isEqualTo(count));
+        await(() -> assertThat(LedgerHosts.totals(ledger).received() - before).isEqualTo(count));
     }
 
     @Test
@@ -127,14 +127,11 @@ class MessagesDrainTest {
                                 "poison " + keys[1]);
         Command request = new Note(keys[0], "request " + keys[1] + " 1");
         AtomicLong parked = new AtomicLong();
-        hosts.await(
-                () ->
-                        assertThat(parked.addAndGet(submit(150, poison)))
-                                .isGreaterThanOrEqualTo(450));
-        hosts.await(() -> assertThat(submit(1, n -> request)).isOne());
+        await(() -> assertThat(parked.addAndGet(submit(150, poison))).isGreaterThanOrEqualTo(450));
+        await(() -> assertThat(submit(1, n -> request)).isOne());
 
         awaitReplies(1);
-        hosts.await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isEqualTo(parked.get()));
+        await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isEqualTo(parked.get()));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +59,7 @@ class PartitionFaultsTest {
     void messagesWaitOnlyForAReceiverThatIsDownAndNotForAnUpgrade() throws InterruptedException {
         hosts = new LedgerHosts(root, 4, NODES.toArray(String[]::new));
         for (String node : NODES) hosts.start(node, SETTINGS);
-        hosts.await(
+        await(
                 () ->
                         assertThat(NODES)
                                 .allMatch(
@@ -71,7 +72,7 @@ class PartitionFaultsTest {
         rows = hosts.view("r1").table().rows();
 
         GroupHandle<?, ?> table = hosts.client("r1").table().current().orElseThrow();
-        hosts.await(() -> assertThat(done(table.members(TIMEOUT)).voters()).hasSize(3));
+        await(() -> assertThat(done(table.members(TIMEOUT)).voters()).hasSize(3));
         aReceiverIsDown();
         upgrade("r3");
         upgrade("r4");
@@ -103,15 +104,12 @@ class PartitionFaultsTest {
         assertThat(transfers).isPositive();
 
         transfer(sender, other).orElseThrow();
-        hosts.await(
+        await(
                 () ->
                         assertThat(hosts.host("r2").readiness().toCompletableFuture().join())
                                 .isEqualTo(new Readiness(true, "2 of 4 partitions serve")));
-        hosts.await(() -> assertThat(received(other)).isOne());
-        hosts.await(
-                () ->
-                        assertThat(hosts.view("r1").backlog(sender).waitsFor())
-                                .containsExactly(down));
+        await(() -> assertThat(received(other)).isOne());
+        await(() -> assertThat(hosts.view("r1").backlog(sender).waitsFor()).containsExactly(down));
     }
 
     private void aReceiverIsNotUpgraded() throws InterruptedException {
@@ -128,7 +126,7 @@ class PartitionFaultsTest {
 
     /** A replica reports its version once it has started, and a version never falls. */
     private void awaitVersion(int partition, int version) {
-        hosts.await(
+        await(
                 () ->
                         assertThat(rows.get(partition).nodes())
                                 .extracting(node -> version(node, partition))
@@ -199,7 +197,7 @@ class PartitionFaultsTest {
     private void assertRefused(Group<?, Command, Totals> group, String why)
             throws InterruptedException {
         ReplicaHost<Command, Totals> host = hosts.start("r1", group, "", setup -> setup);
-        hosts.await(
+        await(
                 () ->
                         assertThat(host.readiness().toCompletableFuture().join().reason())
                                 .contains("cannot host the partitions", why));

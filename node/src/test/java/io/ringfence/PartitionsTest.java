@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,7 +109,7 @@ class PartitionsTest {
         String to = hosts.account("b", 2);
         long before = received(to);
         submitting.apply(new Transfer(hosts.account("a", 0), to, 5)).orElseThrow();
-        hosts.await(() -> assertThat(received(to)).isEqualTo(before + 1));
+        await(() -> assertThat(received(to)).isEqualTo(before + 1));
     }
 
     @Test
@@ -230,7 +231,7 @@ class PartitionsTest {
                     }
                 });
 
-        hosts.await(() -> assertThat(CREDITED).contains(Map.of("user", "ann", "trace", "t-17")));
+        await(() -> assertThat(CREDITED).contains(Map.of("user", "ann", "trace", "t-17")));
         assertThat(SPANS).contains("t-17 decide Transfer on r1", "t-17 decide Credit on r1");
     }
 
@@ -250,11 +251,11 @@ class PartitionsTest {
         done(ledger.submit(new Transfer(hosts.account("a", 0), poisoned, 1), TIMEOUT));
         done(ledger.submit(new Transfer(hosts.account("a", 0), hosts.account("b", 1), 1), TIMEOUT));
 
-        hosts.await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isOne());
-        hosts.await(() -> assertThat(received(poisoned)).isEqualTo(before + 1));
+        await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isOne());
+        await(() -> assertThat(received(poisoned)).isEqualTo(before + 1));
 
         hosts.machine.broken = false;
-        hosts.await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isZero());
+        await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isZero());
         assertThat(received(poisoned)).isEqualTo(before + 2);
     }
 
@@ -266,9 +267,9 @@ class PartitionsTest {
         hosts.machine.onCredit = released::join;
         try {
             done(ledger.submit(new Transfer(hosts.account("a", 0), to, 5), TIMEOUT));
-            hosts.await(() -> assertThat(released.getNumberOfDependents()).isPositive());
+            await(() -> assertThat(released.getNumberOfDependents()).isPositive());
 
-            hosts.await(
+            await(
                     () ->
                             assertThatThrownBy(
                                             () ->
@@ -282,7 +283,7 @@ class PartitionsTest {
         } finally {
             released.complete(null);
         }
-        hosts.await(() -> assertThat(received(to)).isEqualTo(before + 1));
+        await(() -> assertThat(received(to)).isEqualTo(before + 1));
     }
 
     @Test

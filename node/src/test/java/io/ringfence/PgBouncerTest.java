@@ -103,13 +103,9 @@ class PgBouncerTest {
     }
 
     private void add(Database database, long expected) throws Exception {
-        String address = "127.0.0.1:" + TestPorts.free();
         var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1");
         try (var host =
-                ReplicaSetup.of(group, root.resolve("r1"))
-                        .withOverrides(TestSettings.QUICK_CLUSTER)
-                        .withNode("r1", address)
-                        .withSeeds(address)
+                TestHosts.alone(group, root.resolve("r1"), TestSettings.QUICK_CLUSTER)
                         .withDatabase(database)
                         .start()) {
             assertThat(host.submit(new Add(1), LIMIT).toCompletableFuture().join().orElseThrow())

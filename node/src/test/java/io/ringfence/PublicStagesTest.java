@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -132,18 +133,16 @@ class PublicStagesTest {
                                 .formatted(WINDOW));
         ObservationRegistry traces = ObservationRegistry.create();
         traces.observationConfig().observationHandler(new Tracer("r1", SPANS));
-        String address = "127.0.0.1:" + TestPorts.free();
         host =
-                ReplicaSetup.of(TALLY, root)
+                TestHosts.alone(
+                                TALLY,
+                                root,
+                                settings.withFallback(TestSettings.QUICK_CLUSTER)
+                                        .withFallback(TestSettings.REPLICA))
                         .withGroup(LEASES)
                         .withGroup(PARTITIONED)
                         .withGroup(Shop.group().withVoters("r1"))
                         .withObservations(traces)
-                        .withOverrides(
-                                settings.withFallback(TestSettings.QUICK_CLUSTER)
-                                        .withFallback(TestSettings.REPLICA))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .start();
         handle = host.group().toCompletableFuture().join();
         RingfenceClient client = RingfenceClient.get(host.system());
@@ -156,10 +155,6 @@ class PublicStagesTest {
     @AfterAll
     static void stop() {
         host.close();
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     private static long applied() {

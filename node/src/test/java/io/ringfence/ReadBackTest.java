@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,14 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -217,13 +211,11 @@ class ReadBackTest {
 
     @TempDir Path root;
 
-    private final List<ReplicaHost<?, ?>> hosts = new CopyOnWriteArrayList<>();
-    private final ExecutorService starting = Executors.newCachedThreadPool();
+    private TestHosts hosts;
 
     @AfterEach
     void stop() {
-        stopAll();
-        starting.shutdown();
+        hosts.close();
     }
 
     @Test
@@ -239,7 +231,7 @@ class ReadBackTest {
         EntryId snapshot = at(nodes.get(0).hotel().snapshot(WITHIN));
         for (Node node : nodes) awaitSnapshot(node, snapshot);
 
-        stopAll();
+        hosts.stopAll();
         nodes = startAll(new SecondRelease());
         Outcome<String> hold =
                 nodes.get(0).orders().session().submit("hold", WITHIN).toCompletableFuture().join();
@@ -267,51 +259,27 @@ class ReadBackTest {
     }
 
     private static void awaitSnapshot(Node node, EntryId at) {
-        TestMember.await(
-                node.host().system(),
+        await(
                 () ->
                         assertThat(node.hotel().status().toCompletableFuture().join().snapshot())
                                 .isEqualTo(at));
     }
 
-    private List<Node> startAll(Orders<?> orders) throws Exception {
-        List<Integer> ports = Stream.generate(TestPorts::free).limit(VOTERS.length).toList();
-        List<Future<Node>> started = new ArrayList<>();
-        for (int i = 0; i < VOTERS.length; i++) {
-            int number = i;
-            started.add(starting.submit(() -> start(number, ports, orders)));
+    private List<Node> startAll(Orders<?> orders) {
+        hosts = new TestHosts(root, KEEPS_ITS_ACTOR_SYSTEM, List.of(VOTERS));
+        List<ReplicaHost<Request, String>> started = new ArrayList<>();
+        Group<String, String, String> group = Group.of("orders", orders).withVoters(VOTERS);
+        for (String node : VOTERS) {
+            var hotel = Group.of("hotel", new Reception()).withVoters(VOTERS);
+            started.add(hosts.start(hosts.setup(node, hotel).withGroup(group)));
         }
-        List<Node> nodes = new ArrayList<>();
-        for (Future<Node> node : started) nodes.add(node.get(WITHIN.toSeconds(), TimeUnit.SECONDS));
-        return nodes;
-    }
-
-    private Node start(int number, List<Integer> ports, Orders<?> machine) throws Exception {
-        Group<String, String, String> orders = Group.of("orders", machine).withVoters(VOTERS);
-        ReplicaHost<Request, String> host =
-                ReplicaSetup.of(
-                                Group.of("hotel", new Reception()).withVoters(VOTERS),
-                                root.resolve(VOTERS[number]))
-                        .withOverrides(KEEPS_ITS_ACTOR_SYSTEM)
-                        .withNode(VOTERS[number], "127.0.0.1:" + ports.get(number))
-                        .withSeeds(
-                                ports.stream()
-                                        .map(port -> "127.0.0.1:" + port)
-                                        .toArray(String[]::new))
-                        .withGroup(orders)
-                        .start();
-        hosts.add(host);
-        return new Node(
-                host,
-                host.group().toCompletableFuture().join(),
-                host.group(orders).handle().toCompletableFuture().join());
-    }
-
-    private void stopAll() {
-        hosts.stream()
-                .map(host -> CompletableFuture.runAsync(host::close, starting))
-                .toList()
-                .forEach(CompletableFuture::join);
-        hosts.clear();
+        return started.stream()
+                .map(
+                        host ->
+                                new Node(
+                                        host,
+                                        host.group().toCompletableFuture().join(),
+                                        host.group(group).handle().toCompletableFuture().join()))
+                .toList();
     }
 }

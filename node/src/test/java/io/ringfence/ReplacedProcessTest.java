@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
@@ -22,14 +23,14 @@ class ReplacedProcessTest {
             throws InterruptedException {
         try (LedgerHosts hosts = new LedgerHosts(root, 2, NODES)) {
             for (String node : NODES) hosts.start(node, "");
-            hosts.await(() -> assertThat(hosts.view("r1").tolerated()).isOne());
+            await(() -> assertThat(hosts.view("r1").tolerated()).isOne());
             Config config = hosts.host("r3").system().settings().config();
             hosts.stop("r3");
-            hosts.await(() -> assertThat(hosts.view("r1").up()).doesNotContain("r3"));
+            await(() -> assertThat(hosts.view("r1").up()).doesNotContain("r3"));
 
             ActorSystem<Void> bare = ActorSystem.create(Behaviors.empty(), "ringfence", config);
             try {
-                hosts.await(() -> assertThat(hosts.view("r1").up()).contains("r3"));
+                await(() -> assertThat(hosts.view("r1").up()).contains("r3"));
 
                 PartitionsView view = hosts.view("r1");
                 assertThat(view.tolerated()).isZero();

@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -121,7 +122,7 @@ class ReplicaHostTest {
             assertThat(done(counter.changes("2", Index.of(1), TIMEOUT)).changes())
                     .extracting(Change::what)
                     .containsExactly(2L);
-            TestMember.await(CONSUMER, () -> assertThat(sums).hasSize(3));
+            await(() -> assertThat(sums).hasSize(3));
 
             ActorSystem<?> first = host.system();
             Cluster cluster = Cluster.get(first);
@@ -135,7 +136,7 @@ class ReplicaHostTest {
             assertThat(counter.query("get", ahead, Duration.ofMillis(100)))
                     .succeedsWithin(TIMEOUT)
                     .isInstanceOf(Outcome.Rejected.class);
-            TestMember.await(CONSUMER, () -> assertThat(sums).hasSize(4));
+            await(() -> assertThat(sums).hasSize(4));
         }
         assertThat(watch).succeedsWithin(TIMEOUT);
         assertThat(sums).containsExactly(1L, 2L, 3L, 4L);
@@ -187,8 +188,7 @@ class ReplicaHostTest {
                 put = done(host.submit(new PutEphemeral(key, "l", lease.token()), TIMEOUT));
             } while (!(put instanceof RegistryReply.Stored));
             var get = new RegistryCommand.Get("k");
-            TestMember.await(
-                    host.system(),
+            await(
                     () ->
                             assertThat(
                                             done(

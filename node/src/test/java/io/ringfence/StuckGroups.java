@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -263,6 +264,6 @@ final class StuckGroups {
     /** Returns when the snapshot is stored. */
     static void snapshot(ReplicaHost<?, ?> host, HostedGroup<?, ?> group) {
         var at = done(group.handle().thenCompose(handle -> handle.snapshot(TIMEOUT))).result();
-        TestMember.await(host.system(), () -> assertThat(status(group).snapshot()).isEqualTo(at));
+        await(() -> assertThat(status(group).snapshot()).isEqualTo(at));
     }
 }

@@ -6,7 +6,6 @@ import akka.actor.Address;
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.setup.ActorSystemSetup;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
@@ -19,8 +18,6 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.internal.runtime.HostPort;
-import io.ringfence.protocol.partition.MoveRules;
-import io.ringfence.protocol.partition.Placement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
@@ -30,8 +27,6 @@ import java.util.stream.StreamSupport;
 public class TestMember implements AutoCloseable {
     /** The timeout for every wait. */
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
     private final ActorSystem<Void> system;
 
@@ -129,35 +124,7 @@ public class TestMember implements AutoCloseable {
 
     /** Waits until the assertion passes. */
     public void await(Runnable assertion) {
-        await(system, assertion);
-    }
-
-    /** For an actor system that a host or a test kit has started. */
-    public static void await(ActorSystem<?> system, Runnable assertion) {
-        TestProbe.create(system)
-                .awaitAssert(
-                        TIMEOUT.multipliedBy(2),
-                        POLL_INTERVAL,
-                        () -> {
-                            assertion.run();
-                            return null;
-                        });
-    }
-
-    /** The first leaders of partitions hand over a few seconds after the nodes have started. */
-    public static void awaitPreferredLeaders(ReplicaHost<?, ?> host, Group<?, ?, ?> group) {
-        await(host.system(), () -> assertPreferredLeaders(host.partitioned(group)));
-    }
-
-    private static void assertPreferredLeaders(HostedPartitions<?, ?> group) {
-        Placement table = Internals.of(group).current().orElseThrow().view().table();
-        assertThat(group.cluster().toCompletableFuture().join())
-                .map(partition -> partition.leader().map(ReplicaStatus::replica))
-                .isNotEmpty()
-                .isEqualTo(
-                        table.rows().stream()
-                                .map(row -> MoveRules.leader(table, row, table.nodes().keySet()))
-                                .toList());
+        Eventually.await(assertion);
     }
 
     /** Waits until the actor system has terminated. */

@@ -2,6 +2,7 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
@@ -66,11 +67,11 @@ class TightHeapTest {
         private Program() {}
 
         public static void main(String[] args) throws Exception {
-            String address = "127.0.0.1:" + TestPorts.free();
+
             var independent = Group.of("independent", new Blocks(false)).withVoters("r1");
             var counted = Group.of("counted", new Blocks(true)).withVoters("r1");
-            var setup = ReplicaSetup.of(independent, Path.of(args[0])).withGroup(counted);
-            try (var host = setup.withNode("r1", address).withSeeds(address).start()) {
+            var setup = TestHosts.alone(independent, Path.of(args[0]), ConfigFactory.empty());
+            try (var host = setup.withGroup(counted).start()) {
                 backUp(host.group(independent));
                 backUp(host.group(counted));
             }

@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -132,9 +133,7 @@ class TypeProblemsTest {
         try (var host = setup(counter).withGroup(unsealed).start()) {
             assertThat(add(host.group().toCompletableFuture().join())).isEqualTo(2);
             HostedGroup<Unsealed.Add, Long> failed = host.group(unsealed);
-            TestMember.await(
-                    host.system(),
-                    () -> assertThat(failed.serving()).isInstanceOf(ServingState.Poisoned.class));
+            await(() -> assertThat(failed.serving()).isInstanceOf(ServingState.Poisoned.class));
             assertThat(failed.readiness().toCompletableFuture().join().toString())
                     .contains("the new group unsealed does not start");
             var refused = failed.submit(new Unsealed.Add(1), Duration.ofMillis(100));
@@ -145,10 +144,6 @@ class TypeProblemsTest {
     }
 
     private ReplicaSetup<String, Long> setup(Group<Long, String, Long> group) {
-        String address = "127.0.0.1:" + TestPorts.free();
-        return ReplicaSetup.of(group, root.resolve("r1"))
-                .withOverrides(TestSettings.QUICK_CLUSTER)
-                .withNode("r1", address)
-                .withSeeds(address);
+        return TestHosts.alone(group, root.resolve("r1"), TestSettings.QUICK_CLUSTER);
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,11 +11,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.CapturedLog;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
-import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.Internals;
@@ -25,11 +23,10 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,17 +39,21 @@ class DamagedSegmentsTest {
     @TempDir Path root;
     private final Group<?, ?, ?> group =
             Group.of("rotting", new Notes()).withVoters("r1", "r2", "r3");
-    private final Map<String, Integer> ports =
-            Map.of("r1", TestPorts.free(), "r2", TestPorts.free(), "r3", TestPorts.free());
-    private final Map<String, ReplicaHost<?, ?>> hosts = new TreeMap<>();
+
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final CapturedLog log = new CapturedLog("io.ringfence", Level.WARN);
     private final String text = Notes.text(100_000);
+    private TestHosts hosts;
+
+    @BeforeEach
+    void plan() {
+        hosts = new TestHosts(root, TestSettings.REPLICA, group.voters());
+    }
 
     @AfterEach
     void stop() {
         log.close();
-        hosts.values().parallelStream().forEach(ReplicaHost::close);
+        hosts.close();
     }
 
     @Test
@@ -71,7 +72,7 @@ class DamagedSegmentsTest {
     }
 
     private void aWipedReplicaIsRebuiltFromTwoDamagedOnes() throws Exception {
-        hosts.remove("r2").close();
+        hosts.stop("r2");
         List<String> names = segments("r1");
         flipABit("r1", names.get(0));
         flipABit("r3", names.get(1));
@@ -80,9 +81,14 @@ class DamagedSegmentsTest {
 
         await(
                 () ->
-                        assertThat(hosts.get("r2").readiness().toCompletableFuture().join().ready())
+                        assertThat(
+                                        hosts.host("r2")
+                                                .readiness()
+                                                .toCompletableFuture()
+                                                .join()
+                                                .ready())
                                 .isTrue());
-        for (String node : hosts.keySet()) assertHasAllNotes(node);
+        for (String node : group.voters()) assertHasAllNotes(node);
         assertThat(log.text())
                 .containsAnyOf(
                         "was repaired from r3. Check the disk of " + directory("r1").path(),
@@ -92,14 +98,14 @@ class DamagedSegmentsTest {
     /** The others replace all their segments, but keep the entries that r3 lacks. */
     private void aVoterWithoutItsSegmentsContinuesFromNewerOnes() throws Exception {
         snapshot("r1", "r2", "r3");
-        hosts.remove("r3").close();
+        hosts.stop("r3");
         directory("r3").delete();
         // A replica also keeps the snapshot before the newest.
         for (int more = NOTES; more < NOTES + 2; more++) {
             write(more, more + 1, "small");
             snapshot("r1", "r2");
         }
-        hosts.remove("r2").close();
+        hosts.stop("r2");
 
         start("r3", "disk");
 
@@ -116,31 +122,19 @@ class DamagedSegmentsTest {
         assertHasAllNotes("r3");
     }
 
-    private void start(String node, String disk) throws InterruptedException {
-        String[] seeds =
-                ports.values().stream()
-                        .sorted()
-                        .map(port -> "127.0.0.1:" + port)
-                        .toArray(String[]::new);
-        hosts.put(
-                node,
-                ReplicaSetup.of(group, root.resolve(disk).resolve(node))
-                        .withOverrides(TestSettings.REPLICA)
-                        .withNode(node, "127.0.0.1:" + ports.get(node))
-                        .withSeeds(seeds)
-                        .withMetrics(meters)
-                        .start());
+    private void start(String node, String disk) {
+        hosts.start(hosts.setup(node, group, root.resolve(disk).resolve(node)).withMetrics(meters));
     }
 
     private void write(int from, int to, String content) {
-        var notes = hosts.get("r1").entities(Notes.class);
+        var notes = hosts.host("r1").entities(Notes.class);
         for (int n = from; n < to; n++) {
             done(notes.submit(new Notes.Write("note " + n, content), TIMEOUT));
         }
     }
 
     private void assertHasAllNotes(String node) {
-        var notes = hosts.get(node).entities(Notes.class);
+        var notes = hosts.host(node).entities(Notes.class);
         Consistency local = Consistency.atLeast(status("r1").snapshot());
         assertThat(IntStream.range(0, NOTES))
                 .allMatch(n -> done(notes.state("note " + n, local, TIMEOUT)).text().equals(text));
@@ -154,15 +148,7 @@ class DamagedSegmentsTest {
     }
 
     private GroupHandle<?, ?> partition(String node) {
-        var partitions = hosts.get(node).partitioned(group);
-        await(
-                () ->
-                        assertThat(
-                                        Internals.of(partitions)
-                                                .current()
-                                                .flatMap(all -> all.replica(0)))
-                                .isPresent());
-        return Internals.of(partitions).current().orElseThrow().replica(0).orElseThrow();
+        return TestHosts.replica(hosts.host(node), group, 0);
     }
 
     private ReplicaStatus status(String node) {
@@ -190,9 +176,5 @@ class DamagedSegmentsTest {
             file.seek(1_000);
             file.write(value ^ 1);
         }
-    }
-
-    private void await(Runnable assertion) {
-        TestMember.await(hosts.get("r1").system(), assertion);
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,10 +9,9 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -116,15 +116,13 @@ class DueTimersTest {
     }
 
     private void start(int daysAhead) throws InterruptedException {
-        String address = "127.0.0.1:" + TestPorts.free();
         String settings = "ringfence { clock-offset = %dd, leader.pending-entries = 64 }";
         host =
-                ReplicaSetup.of(group, directory)
-                        .withOverrides(
+                TestHosts.alone(
+                                group,
+                                directory,
                                 ConfigFactory.parseString(settings.formatted(daysAhead))
                                         .withFallback(TestSettings.REPLICA))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .start();
         bells = host.entities(Bell.class);
         done(bells.state("first", TIMEOUT));
@@ -140,8 +138,7 @@ class DueTimersTest {
 
     private void restartFromSnapshot() throws InterruptedException {
         EntryId at = done(partition.snapshot(TIMEOUT));
-        TestMember.await(
-                host.system(), () -> assertThat(status().snapshot()).isGreaterThanOrEqualTo(at));
+        await(() -> assertThat(status().snapshot()).isGreaterThanOrEqualTo(at));
         host.close();
         start(2);
     }
@@ -178,16 +175,13 @@ class DueTimersTest {
         assertThat(submit(new Bell.Look("asked")).own()).isEqualTo(IN_ORDER);
         assertThat(submit(new Bell.Look("failing")).own()).isEqualTo("c a ");
         submit(new Bell.Forward("other", "told"));
-        TestMember.await(
-                host.system(),
-                () -> assertThat(done(bells.state("told", TIMEOUT))).isEqualTo(IN_ORDER + "look "));
+        await(() -> assertThat(done(bells.state("told", TIMEOUT))).isEqualTo(IN_ORDER + "look "));
         assertThat(bell.fired).hasValueLessThan(TIMERS);
 
         // The timers that have fired ahead must not hide earlier ones from the next leader.
         restartFromSnapshot();
         bell.slow = false;
-        TestMember.await(
-                host.system(), () -> assertThat(status().effects().orElseThrow().timers()).isOne());
+        await(() -> assertThat(status().effects().orElseThrow().timers()).isOne());
         assertThat(readingThreads).allMatch(name -> name.startsWith("ringfence-read-ahead"));
         assertThat(keys.stream().map(key -> bells.state(key, TIMEOUT)).toList())
                 .map(TestMember::done)

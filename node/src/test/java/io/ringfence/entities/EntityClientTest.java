@@ -1,5 +1,6 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,9 +16,8 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
@@ -67,9 +67,9 @@ class EntityClientTest {
     private static final String SETTINGS =
             "ringfence { client.requests = " + WAITS_MAX + ", watches.kept-size = 600 KiB }";
     private static final Group<?, ?, ?> SHOP = Shop.group().withPartitions(2).withVoters("r1");
-    private static final String ADDRESS = "127.0.0.1:" + TestPorts.free();
 
     @TempDir static Path root;
+    private static TestHosts hosts;
     private static ReplicaHost<?, ?> host;
     private static EntityClient<Long, Stock.Command, Long> stock;
     private static EntityClient<Order.State, Order.Command, Status> orders;
@@ -120,14 +120,9 @@ class EntityClientTest {
 
     @BeforeAll
     static void start() throws InterruptedException {
-        host =
-                ReplicaSetup.of(SHOP, root)
-                        .withOverrides(
-                                ConfigFactory.parseString(SETTINGS)
-                                        .withFallback(TestSettings.PARTITIONS))
-                        .withNode("r1", ADDRESS)
-                        .withSeeds(ADDRESS)
-                        .start();
+        Config settings = ConfigFactory.parseString(SETTINGS).withFallback(TestSettings.PARTITIONS);
+        hosts = new TestHosts(root, settings, SHOP.voters());
+        host = hosts.start("r1", SHOP);
         stock = host.entities(Stock.class);
         orders = host.entities(Order.class);
         done(stock.submit(new Stock.Add("tea", 1_000), TIMEOUT));
@@ -135,7 +130,7 @@ class EntityClientTest {
 
     @AfterAll
     static void stop() {
-        host.close();
+        hosts.close();
     }
 
     private static Predicate<Order.State> is(Status status) {
@@ -317,13 +312,13 @@ class EntityClientTest {
         Stock.Add extra = new Stock.Add("extra", 1);
         assertThat(rejection(counted.submitAndAwait(extra, TIMEOUT, any -> true)))
                 .isInstanceOf(Rejection.Overloaded.class);
-        TestMember.await(host.system(), () -> assertThat(tested).hasValue(WAITS_MAX));
+        await(() -> assertThat(tested).hasValue(WAITS_MAX));
 
         add(WAITS_MAX, n -> "w" + n);
         assertThat(waits).map(TestMember::done).containsOnly(1L);
         assertThat(polls.most).hasValueBetween(1, WAITS_MAX / 10);
         assertThat(done(counted.submitAndAwait(extra, TIMEOUT, any -> true))).isOne();
-        TestMember.await(host.system(), () -> assertThat(polls.inFlight).hasValue(0));
+        await(() -> assertThat(polls.inFlight).hasValue(0));
     }
 
     @Test
@@ -400,8 +395,7 @@ class EntityClientTest {
                 TestSettings.service("service")
                         .withValue(
                                 "akka.cluster.seed-nodes",
-                                ConfigValueFactory.fromIterable(
-                                        List.of("akka://ringfence@" + ADDRESS)));
+                                ConfigValueFactory.fromIterable(hosts.seeds()));
         ActorSystem<Void> service = ActorSystem.create(Behaviors.empty(), "ringfence", config);
         CompletionStage<Outcome<Order.State>> endless;
         try {

@@ -1,5 +1,6 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,9 +9,8 @@ import akka.stream.javadsl.Sink;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Change;
 import io.ringfence.api.Context;
@@ -107,7 +107,6 @@ class EntityLimitsTest {
 
     @BeforeAll
     static void start() throws InterruptedException {
-        String address = "127.0.0.1:" + TestPorts.free();
         var rows =
                 EntityOutbox.each(
                         "rows",
@@ -118,14 +117,13 @@ class EntityLimitsTest {
                             return Optional.empty();
                         });
         host =
-                ReplicaSetup.of(GROUP, root)
-                        .withOverrides(
+                TestHosts.alone(
+                                GROUP,
+                                root,
                                 ConfigFactory.parseString(SETTINGS)
                                         .withFallback(TestSettings.PARTITIONS))
                         .withGroup(BOARD)
                         .withOutbox(GROUP, rows)
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .start();
         notes = host.entities(Notes.class);
         for (int p = 0; p < 2; p++) done(notes.submit(new Notes.Refuse(key(p, "first")), TIMEOUT));
@@ -199,8 +197,7 @@ class EntityLimitsTest {
     void aFullOutboxIsOverloadedAndASessionWaitsForItsRoom() {
         Notes.Command row = new Notes.Publish(key(0, "row"), "rows");
         var imported = IntStream.range(0, 600).mapToObj(n -> notes.submit(row, TIMEOUT)).toList();
-        TestMember.await(
-                host.system(),
+        await(
                 () ->
                         assertThat(effects(0).outbox("rows").sizeBytes())
                                 .isGreaterThanOrEqualTo(64 << 10));
@@ -212,7 +209,7 @@ class EntityLimitsTest {
         assertThat(late.full()).isFalse();
         assertThat(late.reason()).contains("the outbox rows is full");
         assertThat(imported).map(TestMember::done).containsOnly("ok");
-        TestMember.await(host.system(), () -> assertThat(RECEIVED).hasValue(600));
+        await(() -> assertThat(RECEIVED).hasValue(600));
     }
 
     @Test
@@ -222,8 +219,7 @@ class EntityLimitsTest {
 
         done(notes.submit(new Notes.Publish(customer, "unhandled"), TIMEOUT));
 
-        TestMember.await(
-                host.system(), () -> assertThat(effects(1).outbox("unhandled").size()).isOne());
+        await(() -> assertThat(effects(1).outbox("unhandled").size()).isOne());
         assertThat(effects(1).outbox("unhandled").oldest().orElseThrow().event().utf8())
                 .contains("note/" + customer)
                 .doesNotContain("address")
@@ -261,11 +257,7 @@ class EntityLimitsTest {
         Outcome<String> outcome;
         do {
             outcome = board.submit(order(orders++), TIMEOUT).toCompletableFuture().join();
-            TestMember.await(
-                    host.system(),
-                    () ->
-                            assertThat(effects(BOARD, 0).pending().outbox("to.1").isEmpty())
-                                    .isTrue());
+            await(() -> assertThat(effects(BOARD, 0).pending().outbox("to.1").isEmpty()).isTrue());
         } while (outcome instanceof Outcome.Done
                 && effects(BOARD, 1).pending().timerBytes() < 2 * TIMER_BYTES_MAX);
         long bytes = effects(BOARD, 1).pending().timerBytes();
@@ -276,7 +268,7 @@ class EntityLimitsTest {
                 .matches(Rejection::full)
                 .asString()
                 .contains("the timers are full");
-        TestMember.await(host.system(), () -> done(board.submit(order(0), TIMEOUT)));
+        await(() -> done(board.submit(order(0), TIMEOUT)));
     }
 
     private static Notes.Forward order(int number) {
@@ -292,8 +284,7 @@ class EntityLimitsTest {
 
         allDone(orders, n -> notes.submit(order(n), TIMEOUT));
 
-        TestMember.await(
-                host.system(),
+        await(
                 () ->
                         assertThat(effects(GROUP, 1).status().timers())
                                 .isEqualTo((long) orders * TIMERS_EACH));
@@ -325,8 +316,7 @@ class EntityLimitsTest {
         }
 
         assertThat(peakBytes.get()).isLessThan(shared.budget().bytes(MemoryBudget.Buffer.LOG));
-        TestMember.await(
-                host.system(), () -> assertThat(effects(GROUP, 0).status().timers()).isZero());
+        await(() -> assertThat(effects(GROUP, 0).status().timers()).isZero());
     }
 
     @Test
@@ -338,11 +328,9 @@ class EntityLimitsTest {
 
         done(notes.submit(new Notes.Delete(id), TIMEOUT));
 
-        TestMember.await(
-                host.system(), () -> assertThat(effects(GROUP, 0).status().timers()).isOne());
+        await(() -> assertThat(effects(GROUP, 0).status().timers()).isOne());
         done(notes.submit(new Notes.Delete(neighbour), TIMEOUT));
-        TestMember.await(
-                host.system(), () -> assertThat(effects(GROUP, 0).status().timers()).isZero());
+        await(() -> assertThat(effects(GROUP, 0).status().timers()).isZero());
     }
 
     @Test

@@ -1,14 +1,12 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Order;
@@ -57,12 +55,8 @@ class FullDiskTest {
     private ReplicaHost<?, ?> start(Group<?, ?, ?> group, Path directory)
             throws InterruptedException {
         Database login = server.database();
-        String address = "127.0.0.1:" + TestPorts.free();
-        return ReplicaSetup.of(group.withVoters("r1"), directory)
+        return TestHosts.alone(group.withVoters("r1"), directory, TestSettings.REPLICA)
                 .withDatabase(new Database(login.jdbcUrl(), login.user(), login.password()))
-                .withOverrides(TestSettings.REPLICA)
-                .withNode("r1", address)
-                .withSeeds(address)
                 .start();
     }
 
@@ -79,14 +73,11 @@ class FullDiskTest {
             var replica = Internals.of(group).current().orElseThrow().replica(0).orElseThrow();
             done(replica.snapshot(TIMEOUT));
             var segments = Contexts.of(replica).storage().segments().orElseThrow();
-            TestMember.await(
-                    host.system(),
-                    () -> assertThat(segments.listedBytes()).isGreaterThan(38 * MIB));
+            await(() -> assertThat(segments.listedBytes()).isGreaterThan(38 * MIB));
 
             for (String id : ids) done(notes.submit(new Notes.Drop(id), TIMEOUT));
 
-            TestMember.await(
-                    host.system(), () -> assertThat(segmentBytes(directory)).isLessThan(17 * MIB));
+            await(() -> assertThat(segmentBytes(directory)).isLessThan(17 * MIB));
         }
     }
 
@@ -104,12 +95,10 @@ class FullDiskTest {
             var update = new Shop.Stock.Add("tea", 1);
             join(stock.submit(update, TIMEOUT)).orElseThrow();
             assume(host, 60 * MIB, HeapLevel.WARNING);
-            TestProbe.create(host.system())
-                    .awaitAssert(
-                            TIMEOUT,
-                            () ->
-                                    assertThat(join(host.readiness()).reason())
-                                            .contains("are ready", "running out of room"));
+            await(
+                    () ->
+                            assertThat(join(host.readiness()).reason())
+                                    .contains("are ready", "running out of room"));
             join(orders.submit(new Order.Move("a", Order.Status.PLACED), TIMEOUT)).orElseThrow();
 
             assume(host, 25 * MIB, HeapLevel.FULL);
@@ -137,8 +126,7 @@ class FullDiskTest {
     private static void assume(ReplicaHost<?, ?> host, long freeBytes, HeapLevel level) {
         NodeDisk disk = NodeDisk.of(host.system());
         disk.assumeFreeBytes(freeBytes);
-        TestProbe.create(host.system())
-                .awaitAssert(TIMEOUT, () -> assertThat(disk.level()).isEqualTo(level));
+        await(() -> assertThat(disk.level()).isEqualTo(level));
         join(host.entities(Order.class).submit(new Order.Close("none"), TIMEOUT)).orElseThrow();
     }
 

@@ -1,5 +1,6 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,10 +11,9 @@ import io.ringfence.CapturedLog;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Context;
@@ -117,16 +117,14 @@ class ReadAheadTest {
     @BeforeAll
     void start(@TempDir Path directory) throws InterruptedException {
         Group<?, ?, ?> group = Group.of("shop", new Stock(), new Order(), alarm).withVoters("r1");
-        String address = "127.0.0.1:" + TestPorts.free();
         host =
-                ReplicaSetup.of(group, directory)
-                        .withOverrides(
+                TestHosts.alone(
+                                group,
+                                directory,
                                 ConfigFactory.parseString(
                                                 "ringfence { heap.budget = 128 MiB,"
                                                         + " leader.election-timeout = 1 s }")
                                         .withFallback(TestSettings.REPLICA))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .withOutbox(
                                 group,
                                 EntityOutbox.each(
@@ -199,10 +197,6 @@ class ReadAheadTest {
 
     private ReplicaStatus status() {
         return partition.status().toCompletableFuture().join();
-    }
-
-    private void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     private void awaitTimersAndOutboxes() {

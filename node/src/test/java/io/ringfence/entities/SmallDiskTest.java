@@ -1,15 +1,14 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.SmallDisk;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.machines.Registry;
@@ -69,12 +68,11 @@ class SmallDiskTest {
     }
 
     private <C, R> ReplicaHost<C, R> start(Group<?, C, R> group) throws InterruptedException {
-        String address = "127.0.0.1:" + TestPorts.free();
         ReplicaHost<C, R> started =
-                ReplicaSetup.of(group.withVoters("r1"), directory.resolve("data"))
-                        .withOverrides(TestSettings.REPLICA)
-                        .withNode("r1", address)
-                        .withSeeds(address)
+                TestHosts.alone(
+                                group.withVoters("r1"),
+                                directory.resolve("data"),
+                                TestSettings.REPLICA)
                         .start();
         host = started;
         return started;
@@ -128,7 +126,7 @@ class SmallDiskTest {
     }
 
     private void awaitRecovery(Request write) throws IOException {
-        TestMember.await(host.system(), () -> assertThat(batch(0, BATCH, write)).isEmpty());
+        await(() -> assertThat(batch(0, BATCH, write)).isEmpty());
         assertThat(Files.readString(directory.resolve("data/postgres/postgres.log")))
                 .doesNotContain("No space left");
     }
@@ -152,7 +150,7 @@ class SmallDiskTest {
         long full = segmentBytes();
         delete(values, n -> notes.submit(new Notes.Delete("n" + n), TIMEOUT));
         awaitRecovery(write);
-        TestMember.await(host.system(), () -> assertThat(segmentBytes()).isLessThan(full / 2));
+        await(() -> assertThat(segmentBytes()).isLessThan(full / 2));
     }
 
     private long segmentBytes() {

@@ -1,5 +1,6 @@
 package io.ringfence.entities;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,9 +11,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
@@ -23,13 +22,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,76 +38,62 @@ class WaitFaultsTest {
     private static final Stock.Add ONE = new Stock.Add("tea", 1);
 
     @TempDir Path root;
-    private final Map<String, ReplicaHost<?, ?>> hosts = new TreeMap<>();
+
     private final List<Long> tested = new CopyOnWriteArrayList<>();
     private Group<?, ?, ?> shop;
+    private TestHosts hosts;
 
     @AfterEach
     void stop() {
-        hosts.values().forEach(host -> host.system().terminate());
-        hosts.values().parallelStream().forEach(ReplicaHost::close);
+        hosts.crashAll();
     }
 
-    private void start(String... nodes) throws InterruptedException {
+    private void start(String... nodes) {
         shop = Shop.group().withVoters(nodes);
-        String[] seeds =
-                Stream.of(nodes).map(any -> "127.0.0.1:" + TestPorts.free()).toArray(String[]::new);
-        for (int i = 0; i < nodes.length; i++) {
-            hosts.put(
-                    nodes[i],
-                    ReplicaSetup.of(shop, root.resolve(nodes[i]))
-                            .withOverrides(TestSettings.PARTITIONS)
-                            .withNode(nodes[i], seeds[i])
-                            .withSeeds(seeds)
-                            .start());
-        }
+        hosts = new TestHosts(root, TestSettings.PARTITIONS, shop.voters());
+        for (String node : nodes) hosts.start(node, shop);
     }
 
     private NodePartitions<?, ?> partitions(String node) {
-        return Internals.of(hosts.get(node).partitioned(shop)).current().orElseThrow();
+        return Internals.of(hosts.host(node).partitioned(shop)).current().orElseThrow();
     }
 
     /** Returns once the wait has seen the state after its command. */
     private CompletionStage<Outcome<Long>> waitAt(String node, Predicate<Long> condition) {
         var wait =
-                hosts.get(node)
+                hosts.host(node)
                         .entities(Stock.class)
                         .submitAndAwait(ONE, LONG, n -> tested.add(n) && condition.test(n));
-        await(node, () -> assertThat(tested).isNotEmpty());
+        await(() -> assertThat(tested).isNotEmpty());
         return wait;
-    }
-
-    private void await(String node, Runnable assertion) {
-        TestMember.await(hosts.get(node).system(), assertion);
     }
 
     private String leaderSeenBy(String node) {
         List<String> seen = new ArrayList<>();
-        await(node, () -> seen.add(partitions(node).view().leader(0).orElseThrow()));
+        await(() -> seen.add(partitions(node).view().leader(0).orElseThrow()));
         return seen.get(0);
     }
 
     @Test
     void noChangeIsMissedThroughAMoveAndAFailover() throws InterruptedException {
         start("r1", "r2", "r3", "r4");
-        done(hosts.get("r1").entities(Stock.class).state("tea", TIMEOUT));
+        done(hosts.host("r1").entities(Stock.class).state("tea", TIMEOUT));
         String drained = leaderSeenBy("r1");
-        ReplicaHost<?, ?> host = hosts.get(drained);
+        ReplicaHost<?, ?> host = hosts.host(drained);
         var stock = host.entities(Stock.class);
         var wait = waitAt(drained, n -> n == 0);
         List<Long> streamed = new CopyOnWriteArrayList<>();
         stock.watch("tea").runForeach(each -> streamed.add(each.what()), host.system());
-        await(drained, () -> assertThat(streamed).isNotEmpty());
+        await(() -> assertThat(streamed).isNotEmpty());
 
-        await(drained, () -> done(partitions(drained).drain(drained, true, TIMEOUT)));
+        await(() -> done(partitions(drained).drain(drained, true, TIMEOUT)));
         await(
-                drained,
                 () -> {
                     done(stock.submit(ONE, TIMEOUT));
                     assertThat(partitions(drained).replica(0)).isEmpty();
                 });
-        await(drained, () -> assertThat(leaderSeenBy(drained)).isNotEqualTo(drained));
-        hosts.get(leaderSeenBy(drained)).system().terminate();
+        await(() -> assertThat(leaderSeenBy(drained)).isNotEqualTo(drained));
+        hosts.host(leaderSeenBy(drained)).system().terminate();
         long last = 0;
         for (int i = 0; i < 20; i++) last = done(stock.submit(ONE, TIMEOUT));
         done(stock.submit(new Stock.Add("tea", -last), TIMEOUT));
@@ -122,13 +104,13 @@ class WaitFaultsTest {
                         .toList();
         assertThat(done(wait)).isZero();
         assertThat(tested).isEqualTo(all);
-        await(drained, () -> assertThat(streamed).isEqualTo(all));
+        await(() -> assertThat(streamed).isEqualTo(all));
     }
 
     @Test
     void aWaitOutlivesTheActorSystemAndEndsWithTheHost() throws InterruptedException {
         start("r1");
-        ReplicaHost<?, ?> host = hosts.get("r1");
+        ReplicaHost<?, ?> host = hosts.host("r1");
         var stock = host.entities(Stock.class);
         var wait = waitAt("r1", n -> n == 2);
         var firstRef = stock.ref();

@@ -1,5 +1,6 @@
 package io.ringfence.table;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,9 +9,8 @@ import io.ringfence.HostedPartitions;
 import io.ringfence.ReadModel;
 import io.ringfence.Registration;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
@@ -70,13 +70,7 @@ class RefusedRowsTest {
     @BeforeAll
     static void start() throws InterruptedException {
         model = new ReadModel(root.resolve("model"));
-        String address = "127.0.0.1:" + TestPorts.free();
-        host =
-                ReplicaSetup.of(SHOP, root.resolve("r1"))
-                        .withOverrides(TestSettings.PARTITIONS)
-                        .withNode("r1", address)
-                        .withSeeds(address)
-                        .start();
+        host = TestHosts.alone(SHOP, root.resolve("r1"), TestSettings.PARTITIONS).start();
         shop = host.partitioned(SHOP);
         pages = host.entities(Page.class);
     }
@@ -157,10 +151,6 @@ class RefusedRowsTest {
                     work.run();
                     model.execute("DELETE FROM ringfence_table_position");
                 });
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     private static List<OutboxStatus> statuses() {

@@ -1,5 +1,6 @@
 package io.ringfence.table;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,9 +12,8 @@ import io.ringfence.HostedPartitions;
 import io.ringfence.ReadModel;
 import io.ringfence.Registration;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -128,14 +128,12 @@ class StateTableTest {
     static void start() throws InterruptedException {
         model = new ReadModel(root.resolve("model"));
         all = StateTable.of("pages", Page.class, model.source()).withHistory(YEAR);
-        String address = "127.0.0.1:" + TestPorts.free();
         host =
-                ReplicaSetup.of(SHOP, root.resolve("r1"))
-                        .withOverrides(
+                TestHosts.alone(
+                                SHOP,
+                                root.resolve("r1"),
                                 ConfigFactory.parseString("ringfence.snapshots.tail-size = 4 KiB")
                                         .withFallback(TestSettings.PARTITIONS))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .withTable(SHOP, all)
                         .start();
         shop = host.partitioned(SHOP);
@@ -169,10 +167,6 @@ class StateTableTest {
     private static EntryId submit(Command command, Map<String, String> metadata) {
         var outcome = pages.submit(command, metadata, TIMEOUT).toCompletableFuture().join();
         return ((Outcome.Done<Boolean>) outcome).at();
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     private static List<OutboxStatus> statuses(String table) {

@@ -1,5 +1,6 @@
 package io.ringfence.table;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,9 +9,7 @@ import io.ringfence.Group;
 import io.ringfence.ReadModel;
 import io.ringfence.Registration;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
@@ -63,12 +62,7 @@ class TableDatabaseTest {
     }
 
     private static ReplicaHost<?, ?> start(String name) throws InterruptedException {
-        String address = "127.0.0.1:" + TestPorts.free();
-        return ReplicaSetup.of(SHOP, root.resolve(name))
-                .withOverrides(TestSettings.PARTITIONS)
-                .withNode("r1", address)
-                .withSeeds(address)
-                .start();
+        return TestHosts.alone(SHOP, root.resolve(name), TestSettings.PARTITIONS).start();
     }
 
     @AfterEach
@@ -113,10 +107,6 @@ class TableDatabaseTest {
                 .flatMap(each -> each.orElseThrow().stream())
                 .filter(each -> each.name().equals("table." + table))
                 .toList();
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(east.system(), assertion);
     }
 
     /** Also has a null for each gap. */

@@ -1,5 +1,6 @@
 package io.ringfence.table;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,9 +11,7 @@ import io.ringfence.HostedPartitions;
 import io.ringfence.ReadModel;
 import io.ringfence.Registration;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
@@ -46,7 +45,6 @@ class TableReleasesTest {
               WHEN (new.position->>'refill' IS NOT NULL) EXECUTE FUNCTION note()
             """;
 
-    private final String address = "127.0.0.1:" + TestPorts.free();
     private final Map<String, Object> handled = new ConcurrentHashMap<>();
 
     @TempDir private Path root;
@@ -218,12 +216,11 @@ class TableReleasesTest {
         var type = (Class<? extends Release<S>>) release.getClass();
         Group<?, ?, ?> group = Group.of("shop", release).withPartitions(2).withVoters("r1");
         host =
-                ReplicaSetup.of(group, root.resolve("r1"))
-                        .withOverrides(
+                TestHosts.alone(
+                                group,
+                                root.resolve("r1"),
                                 ConfigFactory.parseString("ringfence.activation = manual")
                                         .withFallback(TestSettings.PARTITIONS))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .start();
         shop = host.partitioned(group);
         customers = host.entities(type);
@@ -257,10 +254,6 @@ class TableReleasesTest {
                         assertThat(statuses())
                                 .hasSize(2 * Internals.of(shop).tables().size())
                                 .allMatch(each -> each.events() == 0));
-    }
-
-    private void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     /** Without what each write changes. */

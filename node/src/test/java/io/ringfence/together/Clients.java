@@ -1,5 +1,6 @@
 package io.ringfence.together;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -103,7 +104,7 @@ final class Clients {
     }
 
     private void awaitAccepts(String session, Supplier<CompletionStage<Outcome<Reply>>> submit) {
-        nodes.await(
+        await(
                 () -> {
                     var all = Stream.generate(submit).limit(scenario.window()).toList();
                     List<Outcome<Reply>> outcomes =

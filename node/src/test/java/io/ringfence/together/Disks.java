@@ -1,5 +1,6 @@
 package io.ringfence.together;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.ReplicaHost;
@@ -39,8 +40,7 @@ final class Disks implements AutoCloseable {
         if (real && (long) mebibytes << 20 < ServerSpace.SEGMENT_BYTES) startWalSegment(host);
         if (real) mounted.get(directory).leave(mebibytes);
         else disk.assumeFreeBytes((long) mebibytes << 20);
-        TestMember.await(
-                host.system(), () -> assertThat(disk.level()).isNotEqualTo(HeapLevel.ROOM));
+        await(() -> assertThat(disk.level()).isNotEqualTo(HeapLevel.ROOM));
     }
 
     /** No node can keep its database up if the WAL needs a file that no longer fits (ADR 0078). */
@@ -58,7 +58,7 @@ final class Disks implements AutoCloseable {
         NodeDisk disk = NodeDisk.of(host.system());
         if (real) mounted.get(directory).free();
         else disk.assumeFreeBytes(Long.MAX_VALUE);
-        TestMember.await(host.system(), () -> assertThat(disk.level()).isEqualTo(HeapLevel.ROOM));
+        await(() -> assertThat(disk.level()).isEqualTo(HeapLevel.ROOM));
     }
 
     void assertNoDatabaseRanOutOfSpace() throws IOException {

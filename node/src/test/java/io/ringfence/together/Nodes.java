@@ -1,7 +1,6 @@
 package io.ringfence.together;
 
 import static io.ringfence.TestMember.TIMEOUT;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -11,9 +10,7 @@ import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop;
@@ -61,10 +58,16 @@ final class Nodes implements AutoCloseable {
     private final Disks disks = new Disks();
     private final List<Path> directories = new ArrayList<>();
     private final MeterRegistry meters = new SimpleMeterRegistry();
-    private final List<ReplicaHost<Command, Reply>> hosts = new ArrayList<>();
-    private final List<Replica> replicas = new ArrayList<>();
 
-    Nodes(Scenario scenario, Jobs jobs, Faults faults) {
+    private final List<Replica> replicas = new ArrayList<>();
+    private final TestHosts hosts;
+    private final Path root;
+
+    Nodes(Scenario scenario, Jobs jobs, Faults faults, Path root) {
+        Config settings =
+                ConfigFactory.parseString(scenario.settings()).withFallback(TestSettings.REPLICA);
+        this.hosts = new TestHosts(root, settings, scenario.nodeNames().subList(0, 1));
+        this.root = root;
         this.scenario = scenario;
         this.jobs = jobs;
         this.faults = faults;
@@ -75,41 +78,26 @@ final class Nodes implements AutoCloseable {
         this.shop = Shop.group().withVoters(scenario.nodeNames().toArray(String[]::new));
     }
 
-    void start(Path root) throws InterruptedException {
-        Config settings =
-                ConfigFactory.parseString(scenario.settings()).withFallback(TestSettings.REPLICA);
-        List<String> addresses = new ArrayList<>();
+    void start() {
         for (String node : scenario.nodeNames()) {
-            addresses.add("127.0.0.1:" + TestPorts.free());
+
             directories.add(root.resolve(node));
             disks.add(root.resolve(node));
-            hosts.add(
-                    ReplicaSetup.of(group, root.resolve(node).resolve("data"))
+            hosts.start(
+                    hosts.setup(node, group, root.resolve(node).resolve("data"))
                             .withGroup(shop)
                             .withOutbox(shop, orders.outbox(faults))
-                            .withOverrides(settings)
-                            .withNode(node, addresses.get(hosts.size()))
-                            .withSeeds("akka://ringfence@" + addresses.get(0))
-                            .withMetrics(meters)
-                            .start());
+                            .withMetrics(meters));
         }
         emptyHeaps();
-        for (ReplicaHost<Command, Reply> host : hosts) {
-            for (int p = 0; p < scenario.partitions(); p++) addReplica(host.partitioned(group), p);
+        for (ReplicaHost<?, ?> host : hosts.running()) {
+            for (int p = 0; p < scenario.partitions(); p++) addReplica(host, p);
         }
-        orders.open(hosts.get(0));
+        orders.open(hosts.running().get(0));
     }
 
-    private void addReplica(HostedPartitions<Command, Reply> node, int partition) {
-        await(
-                () ->
-                        assertThat(
-                                        Internals.of(node)
-                                                .current()
-                                                .flatMap(all -> all.replica(partition)))
-                                .isPresent());
-        GroupHandle<Command, Reply> handle =
-                Internals.of(node).current().orElseThrow().replica(partition).orElseThrow();
+    private void addReplica(ReplicaHost<?, ?> host, int partition) {
+        GroupHandle<Command, Reply> handle = TestHosts.replica(host, group, partition);
         GroupContext context = Contexts.of(handle);
         Map<Way, Handler> handlers = new EnumMap<>(Way.class);
         for (Way outbox : Way.OUTBOXES) {
@@ -126,7 +114,7 @@ final class Nodes implements AutoCloseable {
 
     /** The client of the last node. */
     HostedPartitions<Command, Reply> client() {
-        return hosts.get(hosts.size() - 1).partitioned(group);
+        return hosts.running().get(hosts.running().size() - 1).partitioned(group);
     }
 
     MeterRegistry meters() {
@@ -134,11 +122,11 @@ final class Nodes implements AutoCloseable {
     }
 
     void fillHeap(int node, int percent) {
-        NodeHeap.of(hosts.get(node).system()).assumePercent(percent);
+        NodeHeap.of(hosts.running().get(node).system()).assumePercent(percent);
     }
 
     void emptyHeaps() {
-        for (int node = 0; node < hosts.size(); node++) fillHeap(node, 10);
+        for (int node = 0; node < hosts.running().size(); node++) fillHeap(node, 10);
     }
 
     Orders orders() {
@@ -146,11 +134,12 @@ final class Nodes implements AutoCloseable {
     }
 
     void fillDisk(int node, int freeMebibytes) throws SQLException {
-        disks.leave(directories.get(node), hosts.get(node), freeMebibytes);
+        disks.leave(directories.get(node), hosts.running().get(node), freeMebibytes);
     }
 
     void emptyDisks() {
-        for (int n = 0; n < hosts.size(); n++) disks.free(directories.get(n), hosts.get(n));
+        List<ReplicaHost<?, ?>> all = hosts.running();
+        for (int n = 0; n < all.size(); n++) disks.free(directories.get(n), all.get(n));
     }
 
     Disks disks() {
@@ -161,7 +150,7 @@ final class Nodes implements AutoCloseable {
     void withHungDatabases(Runnable meanwhile) throws SQLException {
         List<Connection> locks = new ArrayList<>();
         try {
-            for (ReplicaHost<Command, Reply> host : hosts) {
+            for (ReplicaHost<?, ?> host : hosts.running()) {
                 Connection sql =
                         Journal.database(host.system().settings().config()).connect(TIMEOUT);
                 locks.add(sql);
@@ -179,14 +168,10 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    void await(Runnable assertion) {
-        TestMember.await(hosts.get(0).system(), assertion);
-    }
-
     @Override
     public void close() {
         faults.end();
-        hosts.parallelStream().forEach(ReplicaHost::close);
+        hosts.close();
         disks.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.together;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,7 +107,7 @@ final class Run {
         int fit = 2 * (Scenario.SHARE_BYTES / Scenario.LARGE_BYTES + 1);
         List<CompletableFuture<Outcome<Jobs.Reply>>> all =
                 clients.startLargeJobs(2 * fit * scenario.partitions());
-        nodes.await(
+        await(
                 () ->
                         assertThat(all.stream().filter(each -> !each.isDone()).count())
                                 .as("the large requests that wait")
@@ -156,7 +157,7 @@ final class Run {
     private void awaitTimeoutsOfHungCalls() {
         for (Replica replica : nodes.replicas()) {
             for (Handler each : replica.handlers().values()) {
-                nodes.await(
+                await(
                         () ->
                                 assertThat(each.runningCalls() == 0 || each.abandonedCalls() > 0)
                                         .as("a hung call of %s is abandoned", replica.name())
@@ -169,8 +170,8 @@ final class Run {
     void drain() {
         faults.end();
         nodes.emptyHeaps();
-        if (crowded) nodes.await(() -> assertThat(crowdTimers(false)).isTrue());
-        nodes.await(
+        if (crowded) await(() -> assertThat(crowdTimers(false)).isTrue());
+        await(
                 () -> {
                     checkLimits();
                     for (Way way : Way.OUTBOXES) {
@@ -179,7 +180,7 @@ final class Run {
                     nodes.replicas().forEach(this::assertDrained);
                     clients.assertEachStopWasVisitedOnce();
                 });
-        nodes.await(nodes.orders()::assertEachOrderWasFilledOnceOrRejected);
+        await(nodes.orders()::assertEachOrderWasFilledOnceOrRejected);
         clients.awaitSessionsAccept();
     }
 

@@ -39,8 +39,8 @@ class TogetherTest {
         Faults faults = new Faults();
         Jobs jobs = new Jobs(scenario, faults);
         Limits limits = new Limits(scenario, jobs);
-        try (Nodes nodes = new Nodes(scenario, jobs, faults)) {
-            nodes.start(root);
+        try (Nodes nodes = new Nodes(scenario, jobs, faults, root)) {
+            nodes.start();
             Run run = new Run(scenario, jobs, faults, nodes, limits);
             run.underFaults();
             run.drain();

@@ -1,16 +1,17 @@
 package io.ringfence.testkit;
 
+import static io.ringfence.Eventually.await;
+import static io.ringfence.TestMember.done;
 import static io.ringfence.testkit.ChangeTable.Expected.REFUSED;
 import static io.ringfence.testkit.ChangeTable.Expected.WAITS;
 import static io.ringfence.testkit.ChangeTable.Expected.WORKS;
 import static io.ringfence.testkit.TableNode.assertWaits;
-import static io.ringfence.testkit.TableNode.await;
-import static io.ringfence.testkit.TableNode.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.ReplicaStatus;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
+import io.ringfence.TestMember;
 import io.ringfence.api.Outcome;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.testkit.ChangeTable.Change;
@@ -21,10 +22,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -45,24 +44,22 @@ class ChangeTableGroupTest {
     private static final Row NEW_STATE = ChangeTable.row(Change.FIELD_ADDED, Place.STATE);
     private static final Row RETIRED = ChangeTable.row(Change.KIND_REMOVED, Place.EVENT);
 
-    /** The seeds, of which r3 is the first. */
-    private final Map<String, String> addresses = new TreeMap<>(Comparator.reverseOrder());
-
     private final Map<String, TableNode> nodes = new ConcurrentSkipListMap<>();
     private final List<CompletableFuture<? extends Outcome<?>>> waiting = new ArrayList<>();
+    private TestHosts hosts;
     private TableReleases releases;
     @TempDir Path root;
 
     @AfterEach
     void stop() throws IOException {
-        nodes.values().parallelStream().forEach(TableNode::close);
+        hosts.close();
         releases.close();
     }
 
     @Test
     void eachChangeWorksWaitsOrIsRefusedAndNoneHaltsAReplica() throws IOException {
         compile();
-        TableNode.VOTERS.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
+        hosts = TableNode.hosts(root);
         TableNode.VOTERS.parallelStream().forEach(node -> start(node, "first", node));
         nodes.get("r3").lead();
         ChangeTable.ROWS.forEach(row -> done(nodes.get("r3").submit(row)));
@@ -99,12 +96,13 @@ class ChangeTableGroupTest {
     }
 
     private TableNode start(String node, String release, String directory) {
-        nodes.put(node, new TableNode(releases, release, node, addresses, root.resolve(directory)));
+        nodes.put(node, new TableNode(releases, release, node, hosts, root.resolve(directory)));
         return nodes.get(node);
     }
 
     private void stop(String node) {
-        if (nodes.containsKey(node)) nodes.remove(node).close();
+        nodes.remove(node);
+        hosts.stop(node);
     }
 
     private void restart(String node, String release) {
@@ -189,7 +187,7 @@ class ChangeTableGroupTest {
             Stream.generate(() -> next.submit(Action.USE, UNCHANGED, WITHIN))
                     .limit(100)
                     .toList()
-                    .forEach(TableNode::done);
+                    .forEach(TestMember::done);
         }
         assertThat(next.noted()).noneMatch(note -> note.startsWith("BY_"));
     }

@@ -1,5 +1,6 @@
 package io.ringfence.testkit;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.JsonMapping;
 import io.ringfence.api.Outcome;
@@ -59,13 +60,11 @@ final class CorpusNode implements AutoCloseable {
                 Group.of("shop", kinds.values().toArray(new Entity<?, ?, ?, ?>[0]))
                         .withPartitions(setup.partitions())
                         .withVoters("r1");
-        String address = "127.0.0.1:" + TestPorts.free();
         ReplicaSetup<?, ?> replica =
-                ReplicaSetup.of(group, setup.data())
-                        .withOverrides(
+                TestHosts.alone(
+                                group,
+                                setup.data(),
                                 TestSettings.QUICK_CLUSTER.withFallback(TestSettings.PARTITIONS))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .withoutShutdownHook();
         if (setup.handler()) {
             replica =
@@ -110,8 +109,7 @@ final class CorpusNode implements AutoCloseable {
     }
 
     void checkEvents(CorpusLedger ledger) throws ReflectiveOperationException {
-        TestMember.await(
-                host.system(), () -> assertThat(events.size()).isEqualTo(ledger.entries.size()));
+        await(() -> assertThat(events.size()).isEqualTo(ledger.entries.size()));
         ledger.check(setup.release(), events::get);
     }
 

@@ -1,18 +1,17 @@
 package io.ringfence.testkit;
 
+import static io.ringfence.Eventually.await;
+import static io.ringfence.TestMember.done;
 import static io.ringfence.testkit.TableKind.NEW;
 import static io.ringfence.testkit.TableKind.PLAIN;
 import static io.ringfence.testkit.TableNode.WITHIN;
 import static io.ringfence.testkit.TableNode.assertWaits;
-import static io.ringfence.testkit.TableNode.await;
-import static io.ringfence.testkit.TableNode.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
@@ -46,7 +45,6 @@ public final class EntityChangeGroup implements AutoCloseable {
 
     private final List<Row> rows;
     private final Path directory;
-    private final String address = "127.0.0.1:" + TestPorts.free();
     private final Set<Object> delivered = ConcurrentHashMap.newKeySet();
     private Group<?, Object, ?> group;
     private ReplicaHost<?, ?> host;
@@ -182,13 +180,12 @@ public final class EntityChangeGroup implements AutoCloseable {
         Entity<?, ?, ?, ?>[] kinds = rows.stream().map(release).toArray(Entity<?, ?, ?, ?>[]::new);
         group = (Group<?, Object, ?>) Group.of(GROUP, kinds).withVoters("r1");
         var setup =
-                ReplicaSetup.of(group, directory)
-                        .withOverrides(
-                                ConfigFactory.parseString("ringfence.activation = " + activation)
-                                        .withFallback(TestSettings.QUICK_CLUSTER)
-                                        .withFallback(TestSettings.REPLICA))
-                        .withNode("r1", address)
-                        .withSeeds(address);
+                TestHosts.alone(
+                        group,
+                        directory,
+                        ConfigFactory.parseString("ringfence.activation = " + activation)
+                                .withFallback(TestSettings.QUICK_CLUSTER)
+                                .withFallback(TestSettings.REPLICA));
         var outbox =
                 EntityOutbox.each(
                         TableKind.OUTBOX,

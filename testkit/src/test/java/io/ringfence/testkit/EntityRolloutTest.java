@@ -1,17 +1,16 @@
 package io.ringfence.testkit;
 
-import static io.ringfence.testkit.TableNode.await;
-import static io.ringfence.testkit.TableNode.done;
+import static io.ringfence.Eventually.await;
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.TestPorts;
-import io.ringfence.TestSettings;
+import io.ringfence.TestHosts;
+import io.ringfence.TestMember;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.RingfenceClient;
@@ -27,7 +26,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -60,11 +58,9 @@ class EntityRolloutTest {
         }
     }
 
-    /** The seeds, of which r3 is the first. */
-    private final Map<String, String> addresses = new TreeMap<>(Comparator.reverseOrder());
-
     private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
     @TempDir Path root;
+    private TestHosts hosts;
 
     private static final class Ordering extends Cards.Noted {
         @Override
@@ -111,13 +107,13 @@ class EntityRolloutTest {
 
     @AfterEach
     void stop() {
-        nodes.values().parallelStream().forEach(node -> node.host().close());
+        hosts.close();
     }
 
     @Test
     void additionsWaitForAllNodesAndCanBeRolledBackAndLossesAreRefused() {
-        TableNode.VOTERS.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
-        List.copyOf(addresses.keySet()).parallelStream().forEach(node -> start(node, FIRST));
+        hosts = TableNode.hosts(root);
+        List.of("r3", "r2", "r1").parallelStream().forEach(node -> start(node, FIRST));
         done(firstClient("r3").submit(new Load("idle", 7, null), WITHIN));
         assertEqualSnapshots();
 
@@ -149,7 +145,8 @@ class EntityRolloutTest {
                 viaNext.submit(new Load("noted", 2, null), WITHIN), "card/noted", "upgrade r1");
         otherMessagesPass(new Load("noted", 3, null), new Load("noted", 4, null));
 
-        nodes.remove("r1").host().close();
+        nodes.remove("r1");
+        hosts.stop("r1");
         var cards = nodes.get("r3").host().entities(Ordering.class);
         done(cards.await("noted", WITHIN, card -> card.cents() == 4));
     }
@@ -202,7 +199,7 @@ class EntityRolloutTest {
 
         start("r3", NEXT);
 
-        List.of(added, noted, sent).forEach(TableNode::done);
+        List.of(added, noted, sent).forEach(TestMember::done);
         done(cards.await("held", WITHIN, card -> card.cents() == 2));
         done(stocks().await("tea", WITHIN, items -> items == 2));
         assertThat(done(cards.state("noted", WITHIN)).note()).isEqualTo("gift");
@@ -269,19 +266,7 @@ class EntityRolloutTest {
 
     /** Stops the node first, if it runs. */
     private void start(String node, Group<?, Object, ?> release) {
-        if (nodes.containsKey(node)) nodes.remove(node).host().close();
-        try {
-            ReplicaHost<?, ?> host =
-                    ReplicaSetup.of(release, root.resolve(node))
-                            .withOverrides(
-                                    TestSettings.QUICK_CLUSTER.withFallback(TestSettings.REPLICA))
-                            .withNode(node, addresses.get(node))
-                            .withSeeds(addresses.values().toArray(String[]::new))
-                            .start();
-            nodes.put(node, new Node(host, release));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        hosts.stop(node);
+        nodes.put(node, new Node(hosts.start(node, release), release));
     }
 }

@@ -1,9 +1,9 @@
 package io.ringfence.testkit;
 
+import static io.ringfence.Eventually.await;
+import static io.ringfence.TestMember.done;
 import static io.ringfence.testkit.TableNode.WITHIN;
 import static io.ringfence.testkit.TableNode.assertWaits;
-import static io.ringfence.testkit.TableNode.await;
-import static io.ringfence.testkit.TableNode.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -34,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("SameNameButDifferent") // a record keeps its name when it joins a sealed type
 class JoinedRecordTest {
     private static final String OUTBOX = "changes";
-
-    private final String address = "127.0.0.1:" + TestPorts.free();
 
     @TempDir private Path directory;
 
@@ -176,12 +174,11 @@ class JoinedRecordTest {
 
     private <C> ReplicaSetup<C, Integer> setup(
             EventSourced<Integer, C, ?, Integer> machine, String activation) {
-        return ReplicaSetup.of(Group.of("stock", machine).withVoters("r1"), directory)
-                .withOverrides(
-                        ConfigFactory.parseString("ringfence.activation = " + activation)
-                                .withFallback(TestSettings.QUICK_CLUSTER)
-                                .withFallback(TestSettings.REPLICA))
-                .withNode("r1", address)
-                .withSeeds(address);
+        return TestHosts.alone(
+                Group.of("stock", machine).withVoters("r1"),
+                directory,
+                ConfigFactory.parseString("ringfence.activation = " + activation)
+                        .withFallback(TestSettings.QUICK_CLUSTER)
+                        .withFallback(TestSettings.REPLICA));
     }
 }

@@ -1,5 +1,7 @@
 package io.ringfence.testkit;
 
+import static io.ringfence.Eventually.await;
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
@@ -10,8 +12,8 @@ import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaRole;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
@@ -26,17 +28,15 @@ import io.ringfence.testkit.TableShop.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
  * A host that runs one of the {@link TableReleases} in three groups: the shop, the shop with a
  * partition for the messages, and one whose log contains commands.
  */
-final class TableNode implements AutoCloseable {
+final class TableNode {
     static final List<String> VOTERS = List.of("r1", "r2", "r3");
     static final Duration WITHIN = Duration.ofSeconds(90);
 
@@ -47,11 +47,7 @@ final class TableNode implements AutoCloseable {
     private final ReplicaHost<Command<Object, Object>, Reply<Object>> host;
 
     TableNode(
-            TableReleases releases,
-            String release,
-            String name,
-            Map<String, String> addresses,
-            Path directory) {
+            TableReleases releases, String release, String name, TestHosts hosts, Path directory) {
         this.name = name;
         this.machine = releases.shop(release);
         this.keyed =
@@ -61,21 +57,21 @@ final class TableNode implements AutoCloseable {
                 Outbox.each(
                         TableShop.OUTBOX,
                         next -> Optional.of(machine.useFor(Action.BY_HANDLER, next.event().row())));
-        try {
-            this.host =
-                    ReplicaSetup.of(Group.of("shop", machine).withVoters(VOTERS), directory)
-                            .withGroup(keyed)
-                            .withGroup(logged)
-                            .withOutbox(machine, asked)
-                            .withOverrides(
-                                    TestSettings.QUICK_CLUSTER.withFallback(TestSettings.REPLICA))
-                            .withNode(name, addresses.get(name))
-                            .withSeeds(addresses.values().toArray(String[]::new))
-                            .start();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        var shop = Group.of("shop", machine).withVoters(VOTERS);
+        this.host =
+                hosts.start(
+                        hosts.setup(name, shop, directory)
+                                .withGroup(keyed)
+                                .withGroup(logged)
+                                .withOutbox(machine, asked));
+    }
+
+    /** Hosts for the voters, of which r3 is the first seed. */
+    static TestHosts hosts(Path root) {
+        return new TestHosts(
+                root,
+                TestSettings.QUICK_CLUSTER.withFallback(TestSettings.REPLICA),
+                List.of("r3", "r2", "r1"));
     }
 
     @SuppressWarnings("unchecked") // each release gets only its own values
@@ -83,28 +79,11 @@ final class TableNode implements AutoCloseable {
         return (Class<Object>) machine.inCommand(ChangeTable.ROWS.get(0).name()).getClass();
     }
 
-    static <T> T done(CompletionStage<Outcome<T>> request) {
-        return request.toCompletableFuture().join().orElseThrow();
-    }
-
     static void assertWaits(CompletionStage<? extends Outcome<?>> request, String... words) {
         Outcome<?> outcome = request.toCompletableFuture().join();
         assertThat(outcome.toString()).contains(words);
         Rejection why = ((Outcome.Rejected<?>) outcome).rejection();
         assertThat(why.awaitsUpgrade()).as("%s", why).isTrue();
-    }
-
-    static void await(Runnable assertion) {
-        long end = System.nanoTime() + WITHIN.toNanos();
-        while (true) {
-            try {
-                assertion.run();
-                return;
-            } catch (AssertionError e) {
-                if (System.nanoTime() - end > 0) throw e;
-                LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            }
-        }
     }
 
     GroupHandle<Command<Object, Object>, Reply<Object>> shop() {
@@ -200,10 +179,5 @@ final class TableNode implements AutoCloseable {
                 .filter(ServingState.Poisoned.class::isInstance)
                 .map(Object::toString)
                 .toList();
-    }
-
-    @Override
-    public void close() {
-        host.close();
     }
 }

@@ -11,7 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.HttpListening;
@@ -49,11 +49,7 @@ class AccessTest {
     private final Terminal terminal = new Terminal();
 
     private static ReplicaSetup<?, ?> setup(String directory, String settings) {
-        String address = "127.0.0.1:" + TestPorts.free();
-        return ReplicaSetup.of(SHOP, root.resolve(directory))
-                .withOverrides(ConfigFactory.parseString(settings))
-                .withNode("r1", address)
-                .withSeeds(address)
+        return TestHosts.alone(SHOP, root.resolve(directory), ConfigFactory.parseString(settings))
                 .withoutShutdownHook();
     }
 

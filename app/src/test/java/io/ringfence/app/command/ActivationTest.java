@@ -1,8 +1,8 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.Gauge;
@@ -12,7 +12,7 @@ import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -29,9 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,11 +51,11 @@ class ActivationTest {
     private static final Group<?, Count, Integer> SECOND = group(new Second());
 
     @TempDir private Path root;
-    private final Map<String, String> addresses = new TreeMap<>();
-    private final Map<String, ReplicaHost<Count, Integer>> hosts = new ConcurrentHashMap<>();
+
     private final PrometheusMeterRegistry meters =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Terminal terminal = new Terminal();
+    private TestHosts hosts;
     private OperatorHttp http;
 
     record Count(String key) {}
@@ -126,18 +123,18 @@ class ActivationTest {
     @AfterEach
     void stop() {
         if (http != null) http.close();
-        hosts.values().parallelStream().forEach(ReplicaHost::close);
+        hosts.close();
     }
 
     @Test
     @DisplayName("E14 a new field and version wait for all nodes, and then for the operator")
     void aReleaseWaitsForAllNodesAndThenForTheOperator() throws Exception {
-        NODES.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
+        hosts = new TestHosts(root, SETTINGS, NODES);
         startAll();
-        assertThat(count(hosts.get("r1").partitioned(FIRST)).orElseThrow()).isEqualTo(1);
+        assertThat(count(hosts.host("r1").partitioned(FIRST)).orElseThrow()).isEqualTo(1);
 
         upgrade("r1");
-        http = OperatorHttp.start(hosts.get("r1"), "127.0.0.1", 0);
+        http = OperatorHttp.start(hosts.host("r1"), "127.0.0.1", 0);
         awaitStatus(
                 "active release: version 1, shape \\w{8}, data format 6, on r2, r3",
                 "other release: version 2, shape \\w{8}, data format 6, on r1",
@@ -146,7 +143,7 @@ class ActivationTest {
 
         upgrade("r2");
         awaitStatus("are waiting for r3, and then");
-        hosts.remove("r3").close();
+        hosts.stop("r3");
         awaitRefusal("nothing was activated", ": r3");
 
         start("r3", SECOND);
@@ -164,7 +161,7 @@ class ActivationTest {
 
     /** The request waits until its timeout, and then has the last reason. */
     private void awaitTheNewFieldIsRejected() {
-        HostedPartitions<Count, Integer> client = hosts.get("r1").partitioned(SECOND);
+        HostedPartitions<Count, Integer> client = hosts.host("r1").partitioned(SECOND);
         await(
                 () ->
                         assertThat(client.submit(new Count("x"), Duration.ofSeconds(1)))
@@ -176,7 +173,7 @@ class ActivationTest {
     private void rollsBackAndForth(String node) throws InterruptedException {
         restart(node, FIRST);
         awaitStatus("active release: version 1, .*, on " + node, "are waiting for " + node);
-        HostedPartitions<Count, Integer> client = hosts.get(node).partitioned(FIRST);
+        HostedPartitions<Count, Integer> client = hosts.host(node).partitioned(FIRST);
         await(() -> assertThat(count(client).orElseGet(any -> 0)).isEqualTo(1));
         upgrade(node);
     }
@@ -186,7 +183,7 @@ class ActivationTest {
         assertThat(terminal.out().strip())
                 .matches("active: version 2, shape \\w{8}, data format 6");
         String shape = terminal.out().replaceFirst("(?s).*shape (\\w{8}).*", "$1");
-        HostedPartitions<Count, Integer> client = hosts.get("r2").partitioned(SECOND);
+        HostedPartitions<Count, Integer> client = hosts.host("r2").partitioned(SECOND);
         await(() -> assertThat(count(client).orElseGet(any -> 0)).isEqualTo(2));
 
         HttpResponse<String> again = post("/v1/activate");
@@ -222,13 +219,8 @@ class ActivationTest {
     }
 
     private void start(String node, Group<?, Count, Integer> release) throws InterruptedException {
-        ReplicaSetup<Count, Integer> setup =
-                ReplicaSetup.of(release, root.resolve(node))
-                        .withOverrides(SETTINGS)
-                        .withNode(node, addresses.get(node))
-                        .withSeeds(addresses.values().toArray(String[]::new))
-                        .withoutShutdownHook();
-        hosts.put(node, (node.equals("r1") ? setup.withMetrics(meters) : setup).start());
+        ReplicaSetup<Count, Integer> setup = hosts.setup(node, release);
+        hosts.start(node.equals("r1") ? setup.withMetrics(meters) : setup);
     }
 
     private void upgrade(String node) throws InterruptedException {
@@ -237,8 +229,8 @@ class ActivationTest {
 
     private void restart(String node, Group<?, Count, Integer> release)
             throws InterruptedException {
-        await(() -> hosts.values().forEach(host -> assertThat(isReady(host)).isTrue()));
-        hosts.remove(node).close();
+        await(() -> hosts.running().forEach(host -> assertThat(isReady(host)).isTrue()));
+        hosts.stop(node);
         start(node, release);
     }
 
@@ -284,15 +276,5 @@ class ActivationTest {
                 .singleElement()
                 .returns((double) pending, Gauge::value);
         assertThat(meters.get("ringfence.active.version").gauge().value()).isEqualTo(version);
-    }
-
-    private void await(Runnable assertion) {
-        TestProbe.create(hosts.get("r1").system())
-                .awaitAssert(
-                        TIMEOUT,
-                        () -> {
-                            assertion.run();
-                            return true;
-                        });
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +12,6 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Change;
@@ -190,7 +190,7 @@ class EarlierNodeTest {
     }
 
     private void awaitStatus(String... texts) {
-        TestMember.await(service, () -> assertThat(online("status")).contains(texts));
+        await(() -> assertThat(online("status")).contains(texts));
     }
 
     private String online(String... words) {

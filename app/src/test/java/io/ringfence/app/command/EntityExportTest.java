@@ -9,9 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.ringfence.CapturedLog;
 import io.ringfence.Group;
-import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -66,7 +64,6 @@ class EntityExportTest {
     private static final String ODD = "a/b \"ü\" 50%+#&😀";
     private static final int ARTICLES = 3_000;
 
-    private static final List<ReplicaHost<?, ?>> HOSTS = new ArrayList<>();
     private static OperatorHttp server;
     private static EntityClient<Invoice.State, Invoice.Write, Boolean> invoices;
 
@@ -74,6 +71,7 @@ class EntityExportTest {
     private static final Set<String> REFUSED = ConcurrentHashMap.newKeySet();
 
     @TempDir private static Path root;
+    private static TestHosts hosts;
     private final Terminal terminal = new Terminal();
 
     static final class Invoice
@@ -155,17 +153,8 @@ class EntityExportTest {
 
     @BeforeAll
     static void start() throws Exception {
-        List<String> seeds =
-                SHOP.voters().stream().map(any -> "127.0.0.1:" + TestPorts.free()).toList();
-        for (int i = 0; i < seeds.size(); i++) {
-            String node = SHOP.voters().get(i);
-            HOSTS.add(
-                    ReplicaSetup.of(SHOP, root.resolve(node))
-                            .withOverrides(TestSettings.PARTITIONS)
-                            .withNode(node, seeds.get(i))
-                            .withSeeds(seeds.get(0))
-                            .start());
-        }
+        hosts = new TestHosts(root, TestSettings.PARTITIONS, List.of("r1"));
+        for (String node : SHOP.voters()) hosts.start(node, SHOP);
         String tokens =
                 "#BEGIN-TOKENS\n"
                         + ADMIN
@@ -174,15 +163,16 @@ class EntityExportTest {
                         + " name=bob inspect operate\n#END-TOKENS\n";
         Token token = Token.read(Files.writeString(root.resolve("tokens"), tokens));
         server =
-                OperatorHttp.start(HOSTS.get(0), HttpListening.at("127.0.0.1", 0).withToken(token));
-        invoices = HOSTS.get(0).entities(Invoice.class);
+                OperatorHttp.start(
+                        hosts.host("r1"), HttpListening.at("127.0.0.1", 0).withToken(token));
+        invoices = hosts.host("r1").entities(Invoice.class);
         write("first", "ann");
     }
 
     @AfterAll
     static void stop() {
         server.close();
-        HOSTS.parallelStream().forEach(ReplicaHost::close);
+        hosts.close();
     }
 
     private static void write(String key, String customer) {
@@ -244,7 +234,8 @@ class EntityExportTest {
     void aScanMergesThePartitionsInKeyOrderAlsoInAService() {
         List<String> keys = List.of("s/", "s/1", "s/10", "s/2", "s/" + ODD, "s/😀", "s/～");
         Stream.concat(keys.stream(), Stream.of("s", "s0")).forEach(key -> write(key, key));
-        var service = RingfenceClient.get(HOSTS.get(1).system()).entities("shop", new Invoice());
+        var service =
+                RingfenceClient.get(hosts.host("r2").system()).entities("shop", new Invoice());
 
         for (var client : List.of(invoices, service)) {
             assertThat(pages(client, "s/", 3))
@@ -274,7 +265,8 @@ class EntityExportTest {
     @Test
     @SuppressWarnings("unchecked") // each group of entities has these types
     void aScanForAnotherNumberOfPartitionsIsRejected() {
-        var partitions = (PartitionedClient<Object, EntityReply>) HOSTS.get(0).partitioned(SHOP);
+        var partitions =
+                (PartitionedClient<Object, EntityReply>) hosts.host("r1").partitioned(SHOP);
         Scan stale = new Scan("invoice", "", "", 1, 2, Scan.Form.KEYS);
 
         assertThat(partitions.queryAll(stale, TIMEOUT).toCompletableFuture().join())
@@ -397,7 +389,7 @@ class EntityExportTest {
     @ParameterizedTest
     @ValueSource(ints = {3_000, 13_000})
     void aLineOfManyBlankFieldsIsImportedAgain(int items) throws IOException {
-        var baskets = HOSTS.get(0).entities(Basket.class);
+        var baskets = hosts.host("r1").entities(Basket.class);
         done(baskets.submit(new Basket.Fill(items), TIMEOUT));
 
         String exported = run("export", "basket", "of-" + items);
@@ -423,7 +415,7 @@ class EntityExportTest {
                 .contains("line 1", "0 is not one of [OPEN, PAID] (at 0 → \"status\")");
         assertThat(failure(1, "entity", "replace", "basket", "exact", "[{\"number\":null}]"))
                 .contains("null is not an integer");
-        assertThat(done(HOSTS.get(0).entities(Basket.class).state("exact", TIMEOUT)))
+        assertThat(done(hosts.host("r1").entities(Basket.class).state("exact", TIMEOUT)))
                 .containsExactly(new Basket.Item(1200, 0, 0, false, Basket.Status.PAID));
     }
 
@@ -534,10 +526,10 @@ class EntityExportTest {
                         keys.stream()
                                 .map("{\"key\":\"%s\",\"state\":7}"::formatted)
                                 .toArray(String[]::new));
-        var stock = HOSTS.get(0).entities(Stock.class);
+        var stock = hosts.host("r1").entities(Stock.class);
         CompletionStage<Void> stopped =
                 stock.await(keys.get(10), TIMEOUT, items -> items == 7)
-                        .thenRunAsync(HOSTS.get(2)::close);
+                        .thenRunAsync(hosts.host("r3")::close);
 
         run("import", "stock", lines);
         assertThat(pages(stock, "", 200))

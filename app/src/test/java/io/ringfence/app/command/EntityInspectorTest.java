@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static io.ringfence.app.command.support.NodeCalls.escaped;
@@ -14,10 +15,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReadModel;
-import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
@@ -71,7 +70,7 @@ class EntityInspectorTest {
                             IntStream.range(0, 30).mapToObj("t/%02d"::formatted),
                             Stream.of("t/" + ODD, "t/" + "茶".repeat(510), "t/😀", "t/～"))
                     .toList();
-    private static final List<ReplicaHost<?, ?>> HOSTS = new ArrayList<>();
+
     private static final List<OperatorHttp> SERVERS = new ArrayList<>();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -83,6 +82,7 @@ class EntityInspectorTest {
     private static final int SNAPSHOTS = Integer.MAX_VALUE - 2;
 
     @TempDir private static Path root;
+    private static TestHosts hosts;
     private static ReadModel model;
     private static StateTable<Order.State> orders;
 
@@ -90,32 +90,21 @@ class EntityInspectorTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String[] seeds = {"127.0.0.1:" + TestPorts.free(), "127.0.0.1:" + TestPorts.free()};
+        var settings = ConfigFactory.parseString("ringfence.snapshots.tail-size = 0");
+        hosts = new TestHosts(root, settings.withFallback(TestSettings.INSPECTED), List.of("r1"));
         model = new ReadModel(root.resolve("model"));
         orders =
                 StateTable.of("orders", Order.class, model.source())
                         .withHistory(Duration.ofDays(90));
-        for (int i = 0; i < seeds.length; i++) {
-            String node = SHOP.voters().get(i);
-            HOSTS.add(
-                    ReplicaSetup.of(SHOP, root.resolve(node))
-                            .withOverrides(
-                                    ConfigFactory.parseString(
-                                                    "ringfence { inspector = on,"
-                                                            + " snapshots.tail-size = 0 }")
-                                            .withFallback(TestSettings.PARTITIONS))
-                            .withNode(node, seeds[i])
-                            .withSeeds(seeds[0])
-                            .withTable(SHOP, orders)
-                            .withMetrics(METERS)
-                            .start());
-            SERVERS.add(OperatorHttp.start(HOSTS.get(i), "127.0.0.1", 0));
+        for (String node : SHOP.voters()) {
+            var setup = hosts.setup(node, SHOP).withTable(SHOP, orders).withMetrics(METERS);
+            SERVERS.add(OperatorHttp.start(hosts.start(setup), "127.0.0.1", 0));
         }
-        TestMember.awaitPreferredLeaders(HOSTS.get(0), SHOP);
+        TestHosts.awaitPreferredLeaders(hosts.host("r1"), SHOP);
         Stream.concat(ARTICLES.stream(), Stream.of("s", "u"))
                 .map(
                         key ->
-                                HOSTS.get(0)
+                                hosts.host("r1")
                                         .entities(Stock.class)
                                         .submit(new Stock.Add(key, 7), TIMEOUT))
                 .toList()
@@ -135,16 +124,15 @@ class EntityInspectorTest {
     @AfterAll
     static void stop() {
         SERVERS.forEach(OperatorHttp::close);
-        HOSTS.parallelStream().forEach(ReplicaHost::close);
+        hosts.close();
         model.close();
     }
 
     private static void submit(Order.Command command) {
-        done(HOSTS.get(0).entities(Order.class).submit(command, Map.of("user", "ann"), TIMEOUT));
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(HOSTS.get(0).system(), assertion);
+        done(
+                hosts.host("r1")
+                        .entities(Order.class)
+                        .submit(command, Map.of("user", "ann"), TIMEOUT));
     }
 
     private static JsonNode get(int status, String path) {
@@ -190,7 +178,7 @@ class EntityInspectorTest {
 
     @Test
     void everyNodeShowsAnEntityWithItsOwnTimersAndEntries() {
-        for (int node = 0; node < HOSTS.size(); node++) {
+        for (int node = 0; node < hosts.running().size(); node++) {
             List<JsonNode> lines = inspect(node, "entity", "order", ODD);
 
             assertThat(lines).hasSize(3);
@@ -273,7 +261,7 @@ class EntityInspectorTest {
                         .map(ReplicaFiles::of)
                         .toList();
         files.forEach(each -> each.limitHeap(0));
-        done(HOSTS.get(0).entities(Stock.class).submit(new Stock.Add("u", 1), TIMEOUT));
+        done(hosts.host("r1").entities(Stock.class).submit(new Stock.Add("u", 1), TIMEOUT));
         done(partitions(0).mark(partition, TIMEOUT));
         await(() -> assertThat(files).allMatch(each -> each.current() != null));
         files.forEach(
@@ -300,7 +288,7 @@ class EntityInspectorTest {
     }
 
     private static NodePartitions<?, ?> partitions(int node) {
-        return Internals.of(HOSTS.get(node).partitioned(SHOP)).current().orElseThrow();
+        return Internals.of(hosts.running().get(node).partitioned(SHOP)).current().orElseThrow();
     }
 
     @SuppressWarnings("unchecked") // these are the types of the placement table

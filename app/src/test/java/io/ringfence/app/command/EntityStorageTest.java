@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,9 +9,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.app.command.support.Exit;
@@ -46,10 +45,9 @@ class EntityStorageTest {
 
     @TempDir Path root;
     private final Terminal terminal = new Terminal();
-    private final TestMember waiting = new TestMember(ConfigFactory.load());
+
     private final Group<?, ?, ?> group = Shop.group().withVoters("r1");
-    private final Map<String, Integer> ports =
-            Map.of("r1", TestPorts.free(), "r2", TestPorts.free());
+    private TestHosts hosts;
     private ReplicaHost<?, ?> host;
     private Path data;
     private long items;
@@ -61,10 +59,14 @@ class EntityStorageTest {
         addToAll();
     }
 
+    @BeforeEach
+    void plan() {
+        hosts = new TestHosts(root, TestSettings.INSPECTED, List.of("r1"));
+    }
+
     @AfterEach
     void stop() {
         host.close();
-        waiting.close();
     }
 
     @Test
@@ -102,7 +104,7 @@ class EntityStorageTest {
 
         mark();
 
-        waiting.await(() -> assertThat(replica().published().snapshotFailure()).isPresent());
+        await(() -> assertThat(replica().published().snapshotFailure()).isPresent());
         assertThat(replica().published().snapshotFailure().orElseThrow().reason()).contains(why);
         addToAll();
         Files.delete(directory());
@@ -126,8 +128,8 @@ class EntityStorageTest {
         host = start("r1", data);
 
         addToAll();
-        waiting.await(() -> assertThat(leftover).doesNotExist());
-        waiting.await(() -> copyOf(data, segment));
+        await(() -> assertThat(leftover).doesNotExist());
+        await(() -> copyOf(data, segment));
         assertThat(Files.getLastModifiedTime(segment)).isEqualTo(written);
     }
 
@@ -209,11 +211,11 @@ class EntityStorageTest {
 
         try (ReplicaHost<?, ?> second = start("r2", root.resolve("r2"))) {
             online("member", "add", "r2");
-            waiting.await(() -> online("drain", "r1"));
-            waiting.await(() -> assertThat(directory()).doesNotExist());
+            await(() -> online("drain", "r1"));
+            await(() -> assertThat(directory()).doesNotExist());
             assertThat(done(second.entities(Stock.class).state(article(0), TIMEOUT)))
                     .isEqualTo(items);
-            waiting.await(() -> copyOf(root.resolve("r2"), newest(root.resolve("r2"), SEGMENT)));
+            await(() -> copyOf(root.resolve("r2"), newest(root.resolve("r2"), SEGMENT)));
             addToAll();
         }
     }
@@ -242,11 +244,7 @@ class EntityStorageTest {
 
     private ReplicaHost<?, ?> start(String node, Path directory) throws InterruptedException {
         Config joining = ConfigFactory.parseString("ringfence.join = " + !node.equals("r1"));
-        return ReplicaSetup.of(group, directory)
-                .withOverrides(joining.withFallback(TestSettings.INSPECTED))
-                .withNode(node, "127.0.0.1:" + ports.get(node))
-                .withSeeds("akka://ringfence@127.0.0.1:" + ports.get("r1"))
-                .start();
+        return hosts.setup(node, group, directory).withOverrides(joining).start();
     }
 
     /** Long enough for several pages. */
@@ -278,7 +276,7 @@ class EntityStorageTest {
      */
     private void snapshot() {
         EntryId at = mark();
-        waiting.await(
+        await(
                 () -> {
                     assertThat(
                                     replica()

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.Secret.SECRET;
 import static io.ringfence.Secret.hasSecret;
 import static io.ringfence.TestMember.TIMEOUT;
@@ -10,11 +11,8 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReadModel;
-import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -57,9 +55,6 @@ final class ErasureShop {
             ConfigFactory.parseString("ringfence { inspector = on, snapshots.retransmit = 200 ms }")
                     .withFallback(TestSettings.PARTITIONS);
 
-    private static final List<String> ADDRESSES =
-            Stream.generate(() -> "127.0.0.1:" + TestPorts.free()).limit(3).toList();
-    static final List<ReplicaHost<?, ?>> HOSTS = new ArrayList<>();
     static final List<OperatorHttp> SERVERS = new ArrayList<>();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -74,6 +69,7 @@ final class ErasureShop {
 
     static Path root;
     static ReadModel reports;
+    static TestHosts hosts;
 
     private ErasureShop() {}
 
@@ -134,6 +130,7 @@ final class ErasureShop {
 
     static void start(Path directory) throws Exception {
         root = directory;
+        hosts = new TestHosts(root, SETTINGS, List.of("r1"));
         reports = new ReadModel(root.resolve("reports"));
         Files.writeString(
                 root.resolve("tokens"),
@@ -143,34 +140,30 @@ final class ErasureShop {
                 operator name=operator operate inspect
                 #END-TOKENS
                 """);
-        for (int node = 0; node < ADDRESSES.size(); node++) start(node);
-        TestMember.awaitPreferredLeaders(HOSTS.get(0), SHOP);
+        for (int node = 0; node < SHOP.voters().size(); node++) start(node);
+        TestHosts.awaitPreferredLeaders(hosts.host("r1"), SHOP);
     }
 
     static void start(int number) throws IOException, InterruptedException {
         String node = SHOP.voters().get(number);
         var table = StateTable.of("customers", Customer.class, reports.source());
-        HOSTS.add(
-                ReplicaSetup.of(SHOP, root.resolve(node))
-                        .withOverrides(SETTINGS)
+        hosts.start(
+                hosts.setup(node, SHOP)
                         .withTable(SHOP, table.withHistory(Duration.ofDays(1)))
-                        .withOutbox(SHOP, BOUNCES)
-                        .withNode(node, ADDRESSES.get(number))
-                        .withSeeds(ADDRESSES.get(0))
-                        .start());
+                        .withOutbox(SHOP, BOUNCES));
         HttpListening listening =
                 HttpListening.at("127.0.0.1", 0).withToken(Token.read(root.resolve("tokens")));
-        SERVERS.add(OperatorHttp.start(HOSTS.get(number), listening));
+        SERVERS.add(OperatorHttp.start(hosts.host(node), listening));
     }
 
     static void stop() {
         SERVERS.forEach(OperatorHttp::close);
-        HOSTS.parallelStream().forEach(ReplicaHost::close);
+        hosts.close();
         reports.close();
     }
 
     static EntityClient<String, Customer.Command, String> customers(int node) {
-        return HOSTS.get(node).entities(Customer.class);
+        return hosts.running().get(node).entities(Customer.class);
     }
 
     static Outcome<String> submit(int node, Customer.Action action, String id, String text) {
@@ -182,15 +175,11 @@ final class ErasureShop {
                 .join();
     }
 
-    static void await(Runnable assertion) {
-        TestMember.await(HOSTS.get(0).system(), assertion);
-    }
-
     static void snapshotOnAllReplicas() {
-        var shop = HOSTS.get(0).partitioned(SHOP);
+        var shop = hosts.host("r1").partitioned(SHOP);
         List<EntryId> expected = new ArrayList<>();
         for (Outcome<EntryId> marker : shop.snapshot(TIMEOUT).toCompletableFuture().join()) {
-            expected.addAll(Collections.nCopies(HOSTS.size(), marker.orElseThrow()));
+            expected.addAll(Collections.nCopies(hosts.running().size(), marker.orElseThrow()));
         }
         await(
                 () ->
@@ -212,7 +201,7 @@ final class ErasureShop {
     static List<String> sql(int node, String sql) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Connection connection =
-                        Journal.database(HOSTS.get(node).system().settings().config())
+                        Journal.database(hosts.running().get(node).system().settings().config())
                                 .connect(TIMEOUT);
                 Statement statement = connection.createStatement()) {
             if (!statement.execute(sql)) return rows;

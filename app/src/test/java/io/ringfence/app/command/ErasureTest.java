@@ -1,14 +1,14 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.Secret.SECRET;
 import static io.ringfence.Secret.filesWithSecret;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-import static io.ringfence.app.command.ErasureShop.HOSTS;
 import static io.ringfence.app.command.ErasureShop.SERVERS;
 import static io.ringfence.app.command.ErasureShop.SHOP;
-import static io.ringfence.app.command.ErasureShop.await;
 import static io.ringfence.app.command.ErasureShop.customers;
+import static io.ringfence.app.command.ErasureShop.hosts;
 import static io.ringfence.app.command.ErasureShop.relationFiles;
 import static io.ringfence.app.command.ErasureShop.reports;
 import static io.ringfence.app.command.ErasureShop.root;
@@ -110,7 +110,7 @@ class ErasureTest {
     @Order(1)
     void afterADeletionAndAPurgeUnderWritesNothingHasTheData() throws Exception {
         Index written = writeTheSecret();
-        for (int node = 0; node < HOSTS.size(); node++) {
+        for (int node = 0; node < hosts.running().size(); node++) {
             assertThat(filesWithSecret(root.resolve("r" + (node + 1))))
                     .anyMatch(file -> file.contains("/pg_wal/"))
                     .anyMatch(file -> file.contains("/entities/"))
@@ -175,7 +175,7 @@ class ErasureTest {
                         assertThat(reports.strings("SELECT state::text FROM customers"))
                                 .contains('"' + SECRET + '"'));
         // This leaves the secret in the statistics, and in a segment of the WAL that awaits reuse.
-        for (int node = 0; node < HOSTS.size(); node++) {
+        for (int node = 0; node < hosts.running().size(); node++) {
             for (String sql : List.of("ANALYZE", "SELECT pg_switch_wal()", "CHECKPOINT")) {
                 sql(node, sql);
             }
@@ -186,7 +186,7 @@ class ErasureTest {
 
     @SuppressWarnings("unchecked") // each group of entities has these types
     private static Outcome<Changes<EntityReply>> changesFrom(Index from) {
-        var shop = (PartitionedClient<Object, EntityReply>) HOSTS.get(0).partitioned(SHOP);
+        var shop = (PartitionedClient<Object, EntityReply>) hosts.host("r1").partitioned(SHOP);
         EntityQuery follow = EntityQuery.Follow.of(List.of("customer/ann"));
         return shop.forKey("customer/ann", TIMEOUT)
                 .thenCompose(partition -> partition.changes(follow, from, TIMEOUT))
@@ -200,7 +200,7 @@ class ErasureTest {
         List<String> seen = new CopyOnWriteArrayList<>();
         customers(1)
                 .watch("bob")
-                .runForeach(change -> seen.add(change.what()), HOSTS.get(1).system());
+                .runForeach(change -> seen.add(change.what()), hosts.host("r2").system());
         await(() -> assertThat(seen).containsExactly("0"));
         CompletableFuture<List<String>> written =
                 CompletableFuture.supplyAsync(
@@ -235,7 +235,7 @@ class ErasureTest {
     void aFurtherPurgeNamesAnUndeliveredEvent() {
         submit(0, Customer.Action.MAIL, "cy", "hello").orElseThrow();
 
-        assertThat(done(HOSTS.get(1).partitioned(SHOP).purge(TIMEOUT)))
+        assertThat(done(hosts.host("r2").partitioned(SHOP).purge(TIMEOUT)))
                 .filteredOn(line -> !line.contains("customers_history"))
                 .singleElement()
                 .asString()
@@ -266,7 +266,7 @@ class ErasureTest {
             submit(2, Customer.Action.NAME, keys.get(2), SECRET + " again").orElseThrow();
             assertThat(run("root", "erase", "customer", keys.get(2), "--wait", "1s"))
                     .isIn(Exit.UNKNOWN, Exit.REJECTED);
-            for (int node = 0; node < HOSTS.size(); node++) {
+            for (int node = 0; node < hosts.running().size(); node++) {
                 erasures.add(
                         Internals.of(shop(node))
                                 .startErasure(Map.of("customer", List.of(keys.get(node))), LIMIT));
@@ -290,7 +290,7 @@ class ErasureTest {
     }
 
     private static HostedPartitions<?, ?> shop(int node) {
-        return HOSTS.get(node).partitioned(SHOP);
+        return hosts.running().get(node).partitioned(SHOP);
     }
 
     private static <T> T result(CompletionStage<Outcome<T>> outcome) {
@@ -407,7 +407,7 @@ class ErasureTest {
         }
         snapshotOnAllReplicas();
         SERVERS.remove(2).close();
-        HOSTS.remove(2).close();
+        hosts.stop("r3");
 
         assertThat(run("root", "purge")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("no purge", "start or remove r3");
@@ -446,7 +446,12 @@ class ErasureTest {
         }
         await(
                 () ->
-                        assertThat(HOSTS.get(2).readiness().toCompletableFuture().join().ready())
+                        assertThat(
+                                        hosts.host("r3")
+                                                .readiness()
+                                                .toCompletableFuture()
+                                                .join()
+                                                .ready())
                                 .isTrue());
         assertThat(done(customers(2).count("late", TIMEOUT))).isEqualTo(LATE);
         assertThat(segmentsOfR3(1 - bobs)).isNotEmpty();

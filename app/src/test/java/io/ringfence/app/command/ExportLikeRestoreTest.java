@@ -82,7 +82,7 @@ class ExportLikeRestoreTest {
             group("second-copy", new Accounts.Third(), 1)
         };
         ReplicaSetup<?, ?> restored = scene.setup("new", "r1", last);
-        scene.stop();
+        scene.stopAll();
         for (String name : GROUPS) {
             scene.offline(Exit.OK, restored, "restore", scene.path(name + ".backup"));
         }
@@ -114,7 +114,7 @@ class ExportLikeRestoreTest {
 
     private void start(ReplicaSetup<?, ?> node) throws InterruptedException {
         if (server != null) server.close();
-        scene.stop();
+        scene.stopAll();
         server = OperatorHttp.start(scene.start(node), "127.0.0.1", 0);
     }
 

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static java.util.stream.Collectors.joining;
@@ -347,7 +348,7 @@ class ExportedLinesTest {
 
         String past = exported.replace("\"t/", "\"p/").replace("2100-", "2000-");
         run(0, "import", "account", file(past));
-        scene.await(() -> assertThat(balance("p/only")).isEqualTo(-1));
+        await(() -> assertThat(balance("p/only")).isEqualTo(-1));
         assertThat(run(1, "import", "account", file(past), "--force")).contains("\"p/only\"");
     }
 

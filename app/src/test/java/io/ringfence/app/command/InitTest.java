@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,15 +42,15 @@ class InitTest {
                     .isEqualTo(1);
             assertThat(log.lines())
                     .containsOnlyOnce("r1 creates the new group invoices in " + directory);
-            scene.stop();
+            scene.stopAll();
 
             ReplicaHost<?, ?> renamed = scene.start(scene.setup("disk", "r1", orders, bills));
-            scene.await(
+            await(
                     () ->
                             assertThat(renamed.group(bills).serving().toString())
                                     .contains("has data of invoices, which its setup does not name")
                                     .contains(directory, "its earlier name", "ringfence init"));
-            scene.stop();
+            scene.stopAll();
 
             // The attempt has left no group behind, so a later release adds one as usual.
             var added = counter("added", "r1");
@@ -81,7 +82,7 @@ class InitTest {
             assertThat(next(first, orders)).isEqualTo(1);
             assertThat(initialize(first, TIMEOUT).toString())
                     .contains("Rejected", "orders: the group exists already");
-            scene.stop();
+            scene.stopAll();
 
             for (String id : orders.voters()) scene.start(node(scene, id, orders, added));
             assertThat(next(scene.host("r1"), added)).isEqualTo(1);

@@ -1,17 +1,16 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
@@ -101,7 +100,6 @@ class InspectorTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String address = "127.0.0.1:" + TestPorts.free();
         Notes machine = new Notes();
         Outbox<Put, Put> hooks =
                 Outbox.each(
@@ -113,13 +111,12 @@ class InspectorTest {
                             return Optional.empty();
                         });
         host =
-                ReplicaSetup.of(Group.of("notes", machine).withVoters("r1"), root.resolve("r1"))
-                        .withOverrides(
+                TestHosts.alone(
+                                Group.of("notes", machine).withVoters("r1"),
+                                root.resolve("r1"),
                                 ConfigFactory.parseString(
                                         "ringfence { profile = fast, inspector = on }"))
                         .withOutbox(machine, hooks)
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .withoutShutdownHook()
                         .start();
         http = OperatorHttp.start(host, "127.0.0.1", 0);
@@ -155,16 +152,6 @@ class InspectorTest {
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
-    }
-
-    private static void await(Runnable assertion) {
-        TestProbe.create(host.system())
-                .awaitAssert(
-                        TIMEOUT,
-                        () -> {
-                            assertion.run();
-                            return true;
-                        });
     }
 
     private int run(String line) {

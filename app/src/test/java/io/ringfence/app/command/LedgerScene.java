@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +14,7 @@ import io.ringfence.HostedPartitions;
 import io.ringfence.Ledger;
 import io.ringfence.LedgerHosts;
 import io.ringfence.PartitionStatus;
+import io.ringfence.ReadModel;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
@@ -24,18 +26,12 @@ import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.outbox.Published;
-import io.ringfence.persistence.DataDirectory;
-import io.ringfence.persistence.EmbeddedPostgres;
-import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +39,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * Four nodes with four partitions, so that each node lacks one. Every note goes to the SQL outbox
@@ -61,9 +56,7 @@ final class LedgerScene implements AutoCloseable {
     final AtomicInteger mailed = new AtomicInteger();
 
     private final Map<String, OperatorHttp> servers = new TreeMap<>();
-    private final PGSimpleDataSource readModel = new PGSimpleDataSource();
-    private final DataDirectory files;
-    private final EmbeddedPostgres postgres;
+    private final ReadModel readModel;
     private volatile boolean mailsFail;
 
     private static final class Publishing extends Ledger {
@@ -78,17 +71,13 @@ final class LedgerScene implements AutoCloseable {
     }
 
     LedgerScene(Path root) throws InterruptedException {
-        files = DataDirectory.open(root.resolve("model"), "model", ReplicaId.of("model"));
-        postgres = EmbeddedPostgres.start(files);
-        readModel.setUrl(postgres.database().jdbcUrl());
-        readModel.setUser(postgres.database().user());
-        readModel.setPassword(postgres.database().password());
+        readModel = new ReadModel(root.resolve("model"));
         hosts = new LedgerHosts(root, PARTITIONS, NODES.toArray(String[]::new));
         for (String node : NODES) start(node);
-        hosts.await(this::assertLeadersAreSpread);
+        await(this::assertLeadersAreSpread);
     }
 
-    private void start(String node) throws InterruptedException {
+    private void start(String node) {
         Ledger machine = new Publishing();
         var group = Group.of("ledger", machine).withPartitions(PARTITIONS).withVoters(NODES);
         ReplicaHost<?, ?> host =
@@ -99,7 +88,7 @@ final class LedgerScene implements AutoCloseable {
     private ReplicaSetup<Ledger.Command, Ledger.Totals> more(
             ReplicaSetup<Ledger.Command, Ledger.Totals> setup, Ledger machine) {
         return setup.withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
-                .withOutbox(machine, Outbox.jdbc("report", readModel, (sql, next) -> {}))
+                .withOutbox(machine, Outbox.jdbc("report", readModel.source(), (sql, next) -> {}))
                 .withOutbox(
                         machine,
                         Outbox.each("mails", DeliveryPolicy.DEFAULT.withAttempts(1), this::mail));
@@ -164,13 +153,10 @@ final class LedgerScene implements AutoCloseable {
     }
 
     /** Replaces the read model, at which {@code report} stops in every partition. */
-    void stopReports() throws SQLException {
+    void stopReports() {
         IntStream.range(0, PARTITIONS).forEach(this::note);
         awaitEverywhere("report", outbox -> outbox.events() == 0);
-        try (Connection sql = readModel.getConnection();
-                Statement statement = sql.createStatement()) {
-            statement.execute("DELETE FROM ringfence_outbox_position");
-        }
+        readModel.execute("DELETE FROM ringfence_outbox_position");
         IntStream.range(0, PARTITIONS).forEach(this::note);
         awaitEverywhere("report", outbox -> outbox.stopped().isPresent());
     }
@@ -186,7 +172,7 @@ final class LedgerScene implements AutoCloseable {
 
     /** Waits until that outbox meets the condition in every partition. */
     void awaitEverywhere(String outbox, Predicate<OutboxStatus> condition) {
-        hosts.await(
+        await(
                 () ->
                         assertThat(client().cluster().toCompletableFuture().join())
                                 .flatMap(PartitionStatus::outboxes)
@@ -204,7 +190,6 @@ final class LedgerScene implements AutoCloseable {
     public void close() {
         servers.values().parallelStream().forEach(OperatorHttp::close);
         hosts.close();
-        postgres.stop();
-        files.close();
+        readModel.close();
     }
 }

@@ -1,15 +1,14 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.Readiness;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.machines.AtomicCounter;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The readiness of a node whose first group is ready, while its second group needs r2. */
 @Tag("ci")
 class NodeReadinessTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final Config SETTINGS =
             ConfigFactory.parseString("ringfence.profile = fast")
@@ -40,30 +38,24 @@ class NodeReadinessTest {
     private static final Group<Long, CounterCommand, CounterReply> ORDERS =
             Group.of("orders", AtomicCounter.machine()).withVoters("r1", "r2");
 
-    private final String seed = "127.0.0.1:" + TestPorts.free();
-
     @TempDir Path root;
 
     @Test
     void everyGroupCountsFromItsBootstrapOn() throws Exception {
-        try (var r1 =
-                        start(
-                                ReplicaSetup.of(STOCK, root.resolve("r1")).withGroup(ORDERS),
-                                "r1",
-                                seed);
+        TestHosts hosts = new TestHosts(root, SETTINGS, List.of("r1"));
+        try (var r1 = hosts.setup("r1", STOCK).withGroup(ORDERS).start();
                 var http = OperatorHttp.start(r1, "127.0.0.1", 0)) {
             // A rollout that adds the group orders has reached r1, and has to go on to r2.
-            await(r1, () -> assertThat(get(http, "/health/ready").statusCode()).isEqualTo(200));
+            await(() -> assertThat(get(http, "/health/ready").statusCode()).isEqualTo(200));
             assertThat(get(http, "/health/ready").body()).contains("\"ready\":true", "\"epoch\":");
             assertThat(get(http, "/groups/orders/health/ready").statusCode()).isEqualTo(503);
 
-            String other = "127.0.0.1:" + TestPorts.free();
-            try (var r2 = start(ReplicaSetup.of(ORDERS, root.resolve("r2")), "r2", other)) {
-                await(r2, () -> assertThat(readiness(r2).reason()).startsWith("serving in epoch"));
-                await(r1, () -> assertThat(readiness(r1).reason()).contains("orders: serving in"));
+            try (var r2 = hosts.setup("r2", ORDERS).start()) {
+                await(() -> assertThat(readiness(r2).reason()).startsWith("serving in epoch"));
+                await(() -> assertThat(readiness(r1).reason()).contains("orders: serving in"));
             }
 
-            await(r1, () -> assertOnlyOrdersIsNotReady(r1, http));
+            await(() -> assertOnlyOrdersIsNotReady(r1, http));
         }
     }
 
@@ -81,15 +73,6 @@ class NodeReadinessTest {
         assertThat(get(http, "/health/alive").statusCode()).isEqualTo(200);
     }
 
-    private ReplicaHost<?, ?> start(ReplicaSetup<?, ?> setup, String replica, String address)
-            throws InterruptedException {
-        return setup.withOverrides(SETTINGS)
-                .withNode(replica, address)
-                .withSeeds(seed)
-                .withoutShutdownHook()
-                .start();
-    }
-
     private static Readiness readiness(ReplicaHost<?, ?> host) {
         return host.readiness().toCompletableFuture().join();
     }
@@ -98,15 +81,5 @@ class NodeReadinessTest {
         URI uri = URI.create("http://127.0.0.1:" + http.port() + path);
         return CLIENT.sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
                 .join();
-    }
-
-    private static void await(ReplicaHost<?, ?> host, Runnable assertion) {
-        TestProbe.create(host.system())
-                .awaitAssert(
-                        LIMIT,
-                        () -> {
-                            assertion.run();
-                            return null;
-                        });
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.app.command.LedgerScene.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -101,7 +102,7 @@ class OneViewTest {
     }
 
     private static void awaitHealthy() {
-        scene.hosts.await(
+        await(
                 () ->
                         assertThat(scene.get("r1", "/v1/status").path("health").toString())
                                 .contains("\"state\":\"healthy\""));
@@ -145,7 +146,7 @@ class OneViewTest {
                 .hasSize(PARTITIONS)
                 .contains("ledger-" + far + ": retried 2 dead letters")
                 .contains("ledger-" + near + ": retried 1 dead letter");
-        scene.hosts.await(() -> assertThat(scene.mailed).hasValue(mailed + 3));
+        await(() -> assertThat(scene.mailed).hasValue(mailed + 3));
         awaitHealthy();
     }
 
@@ -269,10 +270,7 @@ class OneViewTest {
 
     /** A replica may answer a query with an entry that is not in its own log yet. */
     private void awaitFound(String order, int entries) {
-        scene.hosts.await(
-                () ->
-                        assertThat(run("inspect entries --search " + order).lines())
-                                .hasSize(entries));
+        await(() -> assertThat(run("inspect entries --search " + order).lines()).hasSize(entries));
     }
 
     @Test
@@ -380,7 +378,7 @@ class OneViewTest {
             click(browser, "Retry the dead letters of mails");
             assertThat(awaitText(browser, "repaired", name + ": retried 2 dead letters."))
                     .contains("ledger-" + near + ": retried 1 dead letter.", "nothing to do");
-            scene.hosts.await(() -> assertThat(scene.mailed).hasValue(mailed + 3));
+            await(() -> assertThat(scene.mailed).hasValue(mailed + 3));
             click(browser, "Resume the stopped outboxes");
             awaitText(browser, "repaired", "ledger-0, ledger-1, ledger-2, ledger-3: resumed 1");
             browser.await("document.querySelector('#health').dataset.state == 'healthy'");
@@ -407,12 +405,12 @@ class OneViewTest {
         scene.stop("r3");
         scene.stop("r2");
         String lost = "ledger-" + far;
-        scene.hosts.await(
+        await(
                 () ->
                         assertThat(cluster().stream().flatMap(each -> each.leader().stream()))
                                 .hasSize(2));
 
-        scene.hosts.await(
+        await(
                 () -> {
                     assertThat(exit("", "outbox list --timeout 500ms")).isEqualTo(Exit.REJECTED);
                     assertThat(terminal.err()).contains("did not answer", lost);
@@ -425,7 +423,7 @@ class OneViewTest {
                 .contains(lost + ": not done: it has no leader");
         assertThat(terminal.err()).contains("2 of 4 partitions have not confirmed it");
 
-        scene.hosts.await(
+        await(
                 () -> {
                     assertThat(exit("", "snapshot --timeout 1s")).isNotZero();
                     assertThat(terminal.out()).contains("ledger-" + serving + ": snapshot at");
@@ -435,16 +433,12 @@ class OneViewTest {
         assertThat(status.at("/health/state").asText()).isEqualTo("not-serving");
         assertThat(status.path("unanswered").findValuesAsText("name")).contains(lost).hasSize(2);
         assertThat(run("status")).containsPattern(lost + " +none");
-        scene.hosts.await(
-                () -> assertThat(run("status")).contains("node r2 is down", "node r3 is down"));
+        await(() -> assertThat(run("status")).contains("node r2 is down", "node r3 is down"));
         // Like a node of a release that lacks this actor.
         Adapter.toClassic(scene.hosts.host("r4").system())
                 .actorSelection("/system/ringfence.calls-ledger")
                 .tell(PoisonPill.getInstance(), ActorRef.noSender());
-        scene.hosts.await(
-                () ->
-                        assertThat(exit("", "inspect entries --timeout 1s"))
-                                .isEqualTo(Exit.REJECTED));
+        await(() -> assertThat(exit("", "inspect entries --timeout 1s")).isEqualTo(Exit.REJECTED));
         assertThat(terminal.err()).contains("the result lacks " + lost + ": r4 did not answer");
     }
 }

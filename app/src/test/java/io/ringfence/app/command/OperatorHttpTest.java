@@ -7,8 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.api.Outcome;
 import io.ringfence.client.RegistryClient;
 import io.ringfence.http.HttpListening;
@@ -59,16 +58,13 @@ class OperatorHttpTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String address = "127.0.0.1:" + TestPorts.free();
         host =
-                ReplicaSetup.of(
+                TestHosts.alone(
                                 Group.of("stock", Suite.machine()).withVoters("r1"),
-                                root.resolve("r1"))
+                                root.resolve("r1"),
+                                ConfigFactory.parseString(SETTINGS))
                         .withGroup(ORDERS)
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
-                        .withOverrides(ConfigFactory.parseString(SETTINGS))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .withoutShutdownHook()
                         .start();
         host.group(ORDERS).followServing(TOLD::add);

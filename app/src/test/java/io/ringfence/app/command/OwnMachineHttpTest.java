@@ -1,17 +1,16 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
@@ -99,12 +98,12 @@ class OwnMachineHttpTest {
 
     @BeforeAll
     static void start() throws Exception {
-        String address = "127.0.0.1:" + TestPorts.free();
         Notes machine = new Notes();
         var group = Group.of("notes", machine).withVoters("r1");
         host =
-                ReplicaSetup.of(group, root.resolve("r1"))
-                        .withOverrides(
+                TestHosts.alone(
+                                group,
+                                root.resolve("r1"),
                                 ConfigFactory.parseString(
                                         "ringfence { profile = fast, watches.kept-size = 20 KiB }"))
                         .withOutbox(
@@ -115,8 +114,6 @@ class OwnMachineHttpTest {
                                             throw new IOException("no \u001b[31m server");
                                         }))
                         .withMetrics(METERS)
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .withoutShutdownHook()
                         .start();
         notes = host.group(group);
@@ -249,17 +246,12 @@ class OwnMachineHttpTest {
     @DisplayName("outbox O5: an operator sees the error of an outbox, and skips its event")
     void anOperatorSkipsAnEvent() {
         write("mail,mail,mail");
-        TestProbe.create(host.system())
-                .awaitAssert(
-                        TIMEOUT,
-                        () -> {
-                            assertThat(run("status")).isZero();
-                            return assertThat(terminal.out())
-                                    .contains(
-                                            "timers: 0",
-                                            "outbox mails: attempt",
-                                            "no ?[31m server");
-                        });
+        await(
+                () -> {
+                    assertThat(run("status")).isZero();
+                    assertThat(terminal.out())
+                            .contains("timers: 0", "outbox mails: attempt", "no ?[31m server");
+                });
         assertThat(terminal.run(http.port(), "outbox", "list")).isZero();
         assertThat(terminal.out()).contains("attempt", "inspector = on").doesNotContain("server");
         assertThat(run("outbox", "list")).isZero();

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,9 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The later messages of a sender wait for its parked one, from a faulty release to the next. */
 @Tag("ci")
 class ParkedMessageTest {
-    private final String address = "127.0.0.1:" + TestPorts.free();
 
     @TempDir private Path root;
     private ReplicaHost<?, ?> host;
@@ -121,18 +119,13 @@ class ParkedMessageTest {
 
     private void start(Page release) throws IOException, InterruptedException {
         host =
-                ReplicaSetup.of(Group.of("book", release).withPartitions(1).withVoters("r1"), root)
-                        .withOverrides(
+                TestHosts.alone(
+                                Group.of("book", release).withPartitions(1).withVoters("r1"),
+                                root,
                                 ConfigFactory.parseString("ringfence.inspector = on")
                                         .withFallback(TestSettings.PARTITIONS))
-                        .withNode("r1", address)
-                        .withSeeds(address)
                         .start();
         http = OperatorHttp.start(host, "127.0.0.1", 0);
-    }
-
-    private void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     private String run(String... words) {

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,7 +78,7 @@ class PartitionPlacementTest {
         start("r2");
         start("r3");
         fillHeap("r3", 13);
-        hosts.await(() -> assertThat(view("r1").up()).hasSize(3));
+        await(() -> assertThat(view("r1").up()).hasSize(3));
         succeed("member add r2 r3");
 
         awaitOutput("partitions", "growing to three replicas", "MB of heap, and r3 has");
@@ -95,7 +96,7 @@ class PartitionPlacementTest {
         awaitVoters("r1", "r3", "r4");
         awaitSettled(2, 2);
         // A hand-over that is under way could undo the transfer that follows.
-        hosts.await(() -> assertThat(leaders()).hasSameElementsAs(ZONES.keySet()));
+        await(() -> assertThat(leaders()).hasSameElementsAs(ZONES.keySet()));
     }
 
     /**
@@ -111,14 +112,13 @@ class PartitionPlacementTest {
             done(hosts.client("r1").submit(note, TIMEOUT));
         }
         fillHeap("r1", 13 - spare);
-        hosts.await(
-                () -> assertThat(ZONES.keySet()).noneMatch(n -> view(n).room().fits("r1", large)));
+        await(() -> assertThat(ZONES.keySet()).noneMatch(n -> view(n).room().fits("r1", large)));
 
         Terminal draining = new Terminal();
         CompletableFuture<Integer> drain =
                 CompletableFuture.supplyAsync(() -> run(draining, "drain r2"));
         String waits = "replicas left on r2: 1; ledger-" + large + " waits for room: needs ";
-        hosts.await(() -> assertThat(draining.err()).contains(waits));
+        await(() -> assertThat(draining.err()).contains(waits));
         awaitOutput(
                 "partitions", "wait for a node with more free heap or disk space: 1", "and r1 has");
 
@@ -129,10 +129,10 @@ class PartitionPlacementTest {
 
     /** Left alone, each node leads one partition. */
     private void transferredLeadersHaveStayed() {
-        hosts.await(() -> assertThat(leaders()).containsOnly("r3"));
+        await(() -> assertThat(leaders()).containsOnly("r3"));
 
         succeed("transfer --from r3");
-        hosts.await(() -> assertThat(leaders()).hasSize(4).doesNotContain("r3"));
+        await(() -> assertThat(leaders()).hasSize(4).doesNotContain("r3"));
         assertThat(run(terminal, "transfer --to r9")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("the nodes are r1, r2, r3, r4");
     }
@@ -155,7 +155,7 @@ class PartitionPlacementTest {
         assertThat(hosts.host("r3").groups().get(0).serving())
                 .isInstanceOf(ServingState.NotServing.class);
         // A node may be ready before the second partition has its majority, and then waits for it.
-        hosts.await(
+        await(
                 () ->
                         assertThat(hosts.host("r3").readiness().toCompletableFuture().join())
                                 .isEqualTo(new Readiness(true, "2 of 4 partitions serve")));
@@ -214,7 +214,7 @@ class PartitionPlacementTest {
     }
 
     private void awaitSettled(int onR1, int onR2) {
-        hosts.await(
+        await(
                 () -> {
                     PartitionsView view = view("r1");
                     assertThat(List.of(view.left("r1"), view.left("r2")))
@@ -225,7 +225,7 @@ class PartitionPlacementTest {
 
     private void awaitVoters(String... voters) {
         var table = Internals.of(hosts.host("r1").groups().get(0)).current().orElseThrow();
-        hosts.await(
+        await(
                 () ->
                         assertThat(done(table.members(TIMEOUT)).voters().keySet())
                                 .map(Object::toString)
@@ -243,7 +243,7 @@ class PartitionPlacementTest {
     }
 
     private void awaitOutput(String line, String... parts) {
-        hosts.await(
+        await(
                 () -> {
                     succeed(line);
                     assertThat(terminal.out()).contains(parts);
@@ -252,7 +252,7 @@ class PartitionPlacementTest {
 
     private void awaitStatus(String node, String path, int status) {
         URI uri = URI.create(servers.get(node).urlAt("127.0.0.1") + path);
-        hosts.await(() -> assertThat(statusOf(uri)).as(uri.toString()).isEqualTo(status));
+        await(() -> assertThat(statusOf(uri)).as(uri.toString()).isEqualTo(status));
     }
 
     private static int statusOf(URI uri) {

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -89,20 +90,20 @@ class PartitionRecoveryTest {
 
         for (String node : List.of(current, behind, lost.get(0))) start(node);
         assertOnline(Exit.OK, "drain", lost.get(1));
-        hosts.await(() -> assertThat(totals()).isEqualTo(new Ledger.Totals(-1, 2, 1, 0)));
+        await(() -> assertThat(totals()).isEqualTo(new Ledger.Totals(-1, 2, 1, 0)));
         acceptTheGap();
 
         assertThat(runDocumented(Exit.OK)).contains("saved 4 partitions of the group ledger");
         assertThat(documented).isEmpty();
         transfer();
-        hosts.await(() -> assertThat(totals().received()).isEqualTo(2));
+        await(() -> assertThat(totals().received()).isEqualTo(2));
         assertOnline(Exit.OK, "member", "remove", lost.get(1));
         awaitHealthy();
     }
 
     private void assignRoles() {
-        hosts.await(() -> assertThat(tableMembers().voters()).hasSize(3));
-        hosts.await(() -> assertThat(view("r1").table().rows()).isNotEmpty());
+        await(() -> assertThat(tableMembers().voters()).hasSize(3));
+        await(() -> assertThat(view("r1").table().rows()).isNotEmpty());
         lost = tableMembers().voters().keySet().stream().skip(1).map(ReplicaId::name).toList();
         List<String> survivors = NODES.stream().filter(node -> !lost.contains(node)).toList();
         current = survivors.get(0);
@@ -168,7 +169,7 @@ class PartitionRecoveryTest {
         stop(behind);
         transfer();
         hosts.awaitArrived(current, 2);
-        hosts.await(() -> assertThat(outboxesOfSender()).allMatch(each -> each.events() == 0));
+        await(() -> assertThat(outboxesOfSender()).allMatch(each -> each.events() == 0));
         List.copyOf(servers.keySet()).forEach(this::stop);
         for (String node : lost) Files.move(root.resolve(node), root.resolve(node + "-lost"));
     }
@@ -207,7 +208,7 @@ class PartitionRecoveryTest {
 
     /** Nothing has been sent since the recovery. */
     private void acceptTheGap() {
-        hosts.await(
+        await(
                 () -> {
                     online("partitions", "--json");
                     assertThat(terminal.out()).contains("\"state\":\"degraded\"", "outbox accept");
@@ -223,7 +224,7 @@ class PartitionRecoveryTest {
     }
 
     private void awaitHealthy() {
-        hosts.await(
+        await(
                 () -> {
                     online("partitions", "--json");
                     assertThat(terminal.out()).contains("\"state\":\"healthy\"");

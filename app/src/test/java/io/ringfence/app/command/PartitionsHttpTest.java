@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -69,7 +70,7 @@ class PartitionsHttpTest {
                                 "127.0.0.1", 0, Optional.of(Token.read(tokens)), Optional.empty()));
         LedgerHosts.transfer(hosts.client("r1"), 30);
         hosts.awaitArrived("r1", 30);
-        hosts.await(
+        await(
                 () ->
                         assertThat(
                                         Internals.of(hosts.client("r1"))
@@ -110,7 +111,7 @@ class PartitionsHttpTest {
 
     @Test
     void theTableShowsEachPartitionOrThatOfAKey() {
-        hosts.await(
+        await(
                 () -> {
                     assertThat(run("", "partitions")).as(terminal.err()).isZero();
                     assertThat(terminal.out())

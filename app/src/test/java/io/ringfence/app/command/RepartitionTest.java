@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +15,6 @@ import io.ringfence.ReadModel;
 import io.ringfence.Registration;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
@@ -386,10 +386,6 @@ class RepartitionTest {
 
     private void awaitListed(String text) {
         await(() -> assertThat(online(Exit.OK, "outbox", "list")).contains(text));
-    }
-
-    private void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     private String path(String name) {

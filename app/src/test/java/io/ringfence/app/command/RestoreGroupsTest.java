@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static io.ringfence.app.command.RestoreScene.assertFilled;
@@ -57,7 +58,7 @@ class RestoreGroupsTest {
         for (String group : List.of("shop", "depot", "ledger", "shop-7")) {
             scene.backUp(group, group);
         }
-        scene.stop();
+        scene.stopAll();
     }
 
     @AfterAll
@@ -67,7 +68,7 @@ class RestoreGroupsTest {
 
     @AfterEach
     void stopTheNodes() {
-        scene.stop();
+        scene.stopAll();
     }
 
     @Test
@@ -95,11 +96,11 @@ class RestoreGroupsTest {
         assertFilled(host, SHOP, 1);
         assertFilled(host, DEPOT, 2);
         assertThat(add(host, COUNTER, 0)).isEqualTo(3);
-        scene.await(
+        await(
                 () ->
                         assertThat(LedgerHosts.totals(host.partitioned(LEDGER)))
                                 .isEqualTo(Ledger.Totals.after(5)));
-        scene.stop();
+        scene.stopAll();
 
         assertThat(scene.refused(scene.setup("any-order", "r1", DEPOT, one)))
                 .contains("its data has 2 partitions", "withPartitions(2)");
@@ -122,7 +123,7 @@ class RestoreGroupsTest {
         restore(node, "depot");
         scene.start(node);
         scene.awaitUnready("r1", "has no data of the group shop-7");
-        scene.stop();
+        scene.stopAll();
 
         restore(node, "shop-7");
 
@@ -139,7 +140,7 @@ class RestoreGroupsTest {
 
         assertThat(scene.online("init")).isEqualToIgnoringNewLines("Created the group depot.");
         scene.fill(DEPOT, 5);
-        scene.stop();
+        scene.stopAll();
 
         var added = counter("added", "r1");
         ReplicaHost<?, ?> host = scene.start(node.withGroup(added));
@@ -173,7 +174,7 @@ class RestoreGroupsTest {
         LedgerHosts.transfer(foreign.partitioned(LEDGER), 5);
         scene.backUp("shop", "shop-of-3");
         scene.backUp("ledger", "foreign-ledger");
-        scene.stop();
+        scene.stopAll();
         ReplicaSetup<?, ?> node = all("old");
         scene.offline(Exit.OK, node, "empty-replica", "--group=shop-1", "--yes");
         scene.offline(Exit.OK, node, "empty-replica", "--group=ledger-1", "--yes");
@@ -195,7 +196,7 @@ class RestoreGroupsTest {
         ReplicaSetup<?, ?> node = scene.setup("restored", "r1", SHOP);
         restore(node, "shop");
         assertFilled(scene.start(node), SHOP, 1);
-        scene.stop();
+        scene.stopAll();
         scene.offline(Exit.OK, node, "empty-replica", "--group=shop-1", "--yes");
 
         String alone = copyAlone("shop/shop-1");

@@ -74,7 +74,7 @@ class RestoreLeftoversTest {
                 .contains("its database has shop-0, shop-1", "restored with another directory");
         scene.start(RestoreScene.with("ringfence.join = on", node("another", "r1", 1)));
         scene.awaitUnready("r1", "its database has shop-0, shop-1");
-        scene.stop();
+        scene.stopAll();
 
         restore(Exit.OK, node("new", "r1", 2), 2);
         assertFilled(scene.start(node("new", "r1", 2)), shop(2), 1);
@@ -88,7 +88,7 @@ class RestoreLeftoversTest {
         var counter = Group.of("counter", AtomicCounter.machine()).withVoters(voters);
         scene.start(withSchema("old", scene.setup("old", "r1", counter)));
         scene.backUp("counter", "saved");
-        scene.stop();
+        scene.stopAll();
         ReplicaSetup<?, ?> node = withSchema("later", scene.setup("new", "r1", counter));
         scene.offline(Exit.OK, node, "restore", scene.path("saved"), "--group=counter");
         // Only the event remains that any start of an empty replica writes.
@@ -106,7 +106,7 @@ class RestoreLeftoversTest {
         for (String node : nodes) scene.start(node("old", node, partitions));
         scene.fill(shop(partitions), 1);
         scene.backUp("shop", "frozen", "--freeze");
-        scene.stop();
+        scene.stopAll();
     }
 
     private Group<?, ?, ?> shop(int partitions) {

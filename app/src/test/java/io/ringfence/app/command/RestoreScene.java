@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,8 +10,8 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.entities.Shop.Stock;
@@ -27,36 +28,32 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The nodes of a service in this JVM, and their operator. */
-final class RestoreScene implements AutoCloseable {
+final class RestoreScene extends TestHosts {
     private static final int ARTICLES = 12;
     private static final Pattern ADVICE = Pattern.compile("'ringfence ([^']+)'");
 
     private final Path root;
     private final List<String> voters;
-    private final TestMember waiting = new TestMember(ConfigFactory.load());
+
     private final Terminal terminal = new Terminal();
-    private final Map<String, String> addresses = new TreeMap<>();
-    private final Map<String, ReplicaHost<?, ?>> hosts = new TreeMap<>();
+
     private final Map<String, OperatorHttp> servers = new TreeMap<>();
 
     RestoreScene(Path root, String... voters) {
+        super(root, TestSettings.INSPECTED, List.of(voters));
         this.root = root;
         this.voters = List.of(voters);
-        for (String node : voters) addresses.put(node, "127.0.0.1:" + TestPorts.free());
     }
 
     /** Its data directory is {@code generation/node}. */
     ReplicaSetup<?, ?> setup(String generation, String node, Group<?, ?, ?>... groups) {
-        ReplicaSetup<?, ?> setup = ReplicaSetup.of(groups[0], directory(generation, node));
+        ReplicaSetup<?, ?> setup = setup(node, groups[0], directory(generation, node));
         for (int i = 1; i < groups.length; i++) setup = setup.withGroup(groups[i]);
-        return setup.withOverrides(TestSettings.INSPECTED)
-                .withNode(node, addresses.get(node))
-                .withSeeds(addresses.values().toArray(String[]::new));
+        return setup;
     }
 
     static ReplicaSetup<?, ?> with(String settings, ReplicaSetup<?, ?> setup) {
-        return setup.withOverrides(
-                ConfigFactory.parseString(settings).withFallback(setup.overrides()));
+        return setup.withOverrides(ConfigFactory.parseString(settings));
     }
 
     Path directory(String generation, String node) {
@@ -67,11 +64,11 @@ final class RestoreScene implements AutoCloseable {
         return root.resolve(name).toString();
     }
 
-    ReplicaHost<?, ?> start(ReplicaSetup<?, ?> setup) throws InterruptedException {
-        String node = setup.overrides().getString("ringfence.replica");
-        hosts.put(node, setup.start());
-        servers.put(node, OperatorHttp.start(hosts.get(node), "127.0.0.1", 0));
-        return hosts.get(node);
+    @Override
+    public <C, R> ReplicaHost<C, R> start(ReplicaSetup<C, R> setup) {
+        ReplicaHost<C, R> host = super.start(setup);
+        servers.put(nodeOf(setup), OperatorHttp.start(host, "127.0.0.1", 0));
+        return host;
     }
 
     /** Returns why the node does not start. */
@@ -79,10 +76,6 @@ final class RestoreScene implements AutoCloseable {
         Throwable refusal = catchThrowable(() -> start(setup));
         assertThat(refusal).isInstanceOf(StartupException.class);
         return refusal.getMessage();
-    }
-
-    ReplicaHost<?, ?> host(String node) {
-        return hosts.get(node);
     }
 
     /** Waits until the node is not ready, for that reason, and returns all of the reason. */
@@ -96,10 +89,6 @@ final class RestoreScene implements AutoCloseable {
                     assertThat(readiness.ready()).isFalse();
                 });
         return reason[0];
-    }
-
-    void await(Runnable assertion) {
-        waiting.await(assertion);
     }
 
     /** Gives each article that many items more than its number. */
@@ -136,7 +125,7 @@ final class RestoreScene implements AutoCloseable {
     /** Runs a command on a stopped node, and returns its output. */
     String offline(int exit, ReplicaSetup<?, ?> node, String... line) {
         Map<String, String> variables = database(node);
-        variables.put("RINGFENCE_REPLICA", node.overrides().getString("ringfence.replica"));
+        variables.put("RINGFENCE_REPLICA", nodeOf(node));
         variables.put("RINGFENCE_DATA_DIR", node.directory().toString());
         variables.put("RINGFENCE_VOTERS", String.join(",", voters));
         return run(exit, variables, Stream.of(line));
@@ -170,17 +159,10 @@ final class RestoreScene implements AutoCloseable {
         return terminal.out() + terminal.err();
     }
 
-    /** Stops all nodes. They can be started again. */
-    void stop() {
-        servers.values().parallelStream().forEach(OperatorHttp::close);
-        hosts.values().parallelStream().forEach(ReplicaHost::close);
-        servers.clear();
-        hosts.clear();
-    }
-
     @Override
-    public void close() {
-        stop();
-        waiting.close();
+    public void stopAll() {
+        servers.values().parallelStream().forEach(OperatorHttp::close);
+        servers.clear();
+        super.stopAll();
     }
 }

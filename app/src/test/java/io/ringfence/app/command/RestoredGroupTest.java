@@ -2,12 +2,12 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.GroupBackup;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
+import io.ringfence.TestSettings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.machines.LeaseCommand;
@@ -88,17 +88,8 @@ class RestoredGroupTest {
     }
 
     private ReplicaHost<SuiteCommand, SuiteReply> start(String directory) throws Exception {
-        String settings =
-                """
-                ringfence.replica = r1
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = %1$d }
-                akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
-                akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%1$d"]
-                """;
-        return ReplicaHost.start(
-                Group.of("registry", Suite.machine()).withVoters("r1"),
-                root.resolve(directory),
-                ConfigFactory.parseString(settings.formatted(TestPorts.free())));
+        var group = Group.of("registry", Suite.machine()).withVoters("r1");
+        return TestHosts.alone(group, root.resolve(directory), TestSettings.QUICK_CLUSTER).start();
     }
 
     private static GroupHandle<SuiteCommand, SuiteReply> handle(

@@ -1,14 +1,13 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.app.command.OwnMachineHttpTest.Notes;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.Outbox;
@@ -48,17 +47,13 @@ class RestoredOutboxTest {
         private final OperatorHttp http;
 
         Node(String directory) throws Exception {
-            String address = "127.0.0.1:" + TestPorts.free();
             host =
-                    ReplicaSetup.of(
+                    TestHosts.alone(
                                     Group.of("notes", machine).withVoters("r1"),
-                                    root.resolve(directory))
-                            .withOverrides(
+                                    root.resolve(directory),
                                     ConfigFactory.parseString(
                                             "akka.cluster.gossip-interval = 100 ms,"
                                                     + " ringfence.inspector = on"))
-                            .withNode("r1", address)
-                            .withSeeds(address)
                             .withoutShutdownHook()
                             .start();
             http = OperatorHttp.start(host, "127.0.0.1", 0);
@@ -91,10 +86,7 @@ class RestoredOutboxTest {
         }
 
         void awaitListed(String pattern) {
-            TestProbe.create(host.system())
-                    .awaitAssert(
-                            TIMEOUT,
-                            () -> assertThat(run("outbox", "list")).containsPattern(pattern));
+            await(() -> assertThat(run("outbox", "list")).containsPattern(pattern));
         }
 
         void awaitDelivered() {

@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,9 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -35,7 +34,6 @@ class RestoredTypesTest {
     @TempDir Path root;
 
     private final Terminal terminal = new Terminal();
-    private final String address = "127.0.0.1:" + TestPorts.free();
     private ReplicaHost<?, ?> host;
     private OperatorHttp http;
     private String data = "first";
@@ -225,8 +223,7 @@ class RestoredTypesTest {
         start(new First(), 1);
         done(host.entities(First.class).submit(new Load("idle", 7), TIMEOUT));
         done(host.entities(First.class).submit(new Forward("idle"), TIMEOUT));
-        TestMember.await(
-                host.system(), () -> assertThat(online("outbox", "list")).contains("1 dead"));
+        await(() -> assertThat(online("outbox", "list")).contains("1 dead"));
         String[] cause = {"retired()", "1 of the messages", "messages.parked of cards-0"};
         assertRefused(new Retiring(), 1, cause);
         assertRefused(new Recording(), 1, "1 of the events that wait in the outbox audit");
@@ -268,10 +265,7 @@ class RestoredTypesTest {
         stop();
         Group<?, ?, ?> group = Group.of("cards", release).withPartitions(partitions);
         host =
-                ReplicaSetup.of(group.withVoters("r1"), root.resolve(data))
-                        .withOverrides(TestSettings.INSPECTED)
-                        .withNode("r1", address)
-                        .withSeeds(address)
+                TestHosts.alone(group.withVoters("r1"), root.resolve(data), TestSettings.INSPECTED)
                         .start();
         http = OperatorHttp.start(host, "127.0.0.1", 0);
     }

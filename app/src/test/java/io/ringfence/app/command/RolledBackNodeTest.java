@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,10 +10,11 @@ import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.Group;
+import io.ringfence.ReadModel;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -25,9 +27,6 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.internal.status.PartitionsStatus;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.EntityOutbox;
-import io.ringfence.persistence.DataDirectory;
-import io.ringfence.persistence.EmbeddedPostgres;
-import io.ringfence.protocol.ReplicaId;
 import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +49,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** What an operator sees of a group of entities after a rollback, and what its outboxes deliver. */
 @Tag("ci")
@@ -62,13 +60,10 @@ class RolledBackNodeTest {
     /** More than the calls and the acknowledgements that a delivery has in flight. */
     private static final int UNREADABLE = 300;
 
-    private static final String ADDRESS = "127.0.0.1:" + TestPorts.free();
     private static final List<String> CALLS = new CopyOnWriteArrayList<>();
-    private static final PGSimpleDataSource MODEL = new PGSimpleDataSource();
 
     @TempDir private static Path root;
-    private static DataDirectory files;
-    private static EmbeddedPostgres postgres;
+    private static ReadModel model;
     private static MeterRegistry meters;
     private static ReplicaHost<?, ?> host;
     private static OperatorHttp http;
@@ -175,12 +170,8 @@ class RolledBackNodeTest {
 
     @BeforeAll
     static void rollBack() throws Exception {
-        files = DataDirectory.open(root.resolve("model"), "model", ReplicaId.of("model"));
-        postgres = EmbeddedPostgres.start(files);
-        MODEL.setUrl(postgres.database().jdbcUrl());
-        MODEL.setUser(postgres.database().user());
-        MODEL.setPassword(postgres.database().password());
-        try (Connection sql = MODEL.getConnection();
+        model = new ReadModel(root.resolve("model"));
+        try (Connection sql = model.source().getConnection();
                 Statement statement = sql.createStatement()) {
             statement.execute("CREATE TABLE report (n SERIAL, line TEXT)");
         }
@@ -225,8 +216,7 @@ class RolledBackNodeTest {
     @AfterAll
     static void stopAll() {
         stop();
-        postgres.stop();
-        files.close();
+        model.close();
     }
 
     @Test
@@ -373,7 +363,7 @@ class RolledBackNodeTest {
                 EntityOutbox.jdbc(
                         "report",
                         Text.class,
-                        MODEL,
+                        model.source(),
                         (sql, key, next) -> insert(sql, next.event())));
     }
 
@@ -411,7 +401,7 @@ class RolledBackNodeTest {
     }
 
     private static String text(String query) throws SQLException {
-        try (Connection sql = MODEL.getConnection();
+        try (Connection sql = model.source().getConnection();
                 Statement statement = sql.createStatement();
                 ResultSet lines = statement.executeQuery(query)) {
             return lines.next() ? lines.getString(1) : "";
@@ -440,16 +430,16 @@ class RolledBackNodeTest {
         Group<?, ?, ?> group = release.withPartitions(1).withVoters("r1");
         meters = new SimpleMeterRegistry();
         ReplicaSetup<?, ?> setup =
-                ReplicaSetup.of(group, root.resolve("r1"))
-                        .withOverrides(
+                TestHosts.alone(
+                                group,
+                                root.resolve("r1"),
                                 ConfigFactory.parseString("ringfence.inspector = on")
                                         .withFallback(TestSettings.PARTITIONS))
                         .withMetrics(meters)
                         .withTable(
                                 group,
-                                StateTable.of("cards", kind, MODEL).withHistory(Duration.ofDays(1)))
-                        .withNode("r1", ADDRESS)
-                        .withSeeds(ADDRESS);
+                                StateTable.of("cards", kind, model.source())
+                                        .withHistory(Duration.ofDays(1)));
         for (EntityOutbox<Text> each : handlers) setup = setup.withOutbox(group, each);
         host = setup.start();
         http = OperatorHttp.start(host, "127.0.0.1", 0);
@@ -460,10 +450,6 @@ class RolledBackNodeTest {
         http.close();
         host.close();
         host = null;
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(host.system(), assertion);
     }
 
     private static String run(String... words) {

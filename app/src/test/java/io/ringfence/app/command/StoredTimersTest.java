@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -155,24 +156,24 @@ class StoredTimersTest {
                 new ScheduledTimer("clock/old#moved", startMillis + 4 * DAY_MILLIS));
         scene.offline(Exit.OK, node(), "restore", scene.path("backup"));
         scene.start(node());
-        scene.await(() -> assertThat(done(clocks().state("old", TIMEOUT))).isOne());
-        scene.await(() -> assertThat(state().log().format()).isEqualTo(Feature.HIGHEST_FORMAT));
-        scene.await(() -> assertThat(server.strings("SELECT key FROM clocks")).contains("old"));
+        await(() -> assertThat(done(clocks().state("old", TIMEOUT))).isOne());
+        await(() -> assertThat(state().log().format()).isEqualTo(Feature.HIGHEST_FORMAT));
+        await(() -> assertThat(server.strings("SELECT key FROM clocks")).contains("old"));
 
         done(wind(BROKEN, startMillis, List.of("spring")));
         done(wind("old", startMillis + DAY_MILLIS, List.of("moved")));
         done(wind("old", startMillis + 3 * DAY_MILLIS, List.of("new")));
-        scene.await(() -> assertThat(failures()).isGreaterThan(1));
+        await(() -> assertThat(failures()).isGreaterThan(1));
         List<String> expected = windAll();
         kind.firedMax = expected.size() / 2;
-        scene.await(() -> assertThat(kind.fired).hasValueGreaterThanOrEqualTo(kind.firedMax));
-        scene.stop();
+        await(() -> assertThat(kind.fired).hasValueGreaterThanOrEqualTo(kind.firedMax));
+        scene.stopAll();
         kind.firedMax = Integer.MAX_VALUE;
         scene.start(node());
 
         done(clocks().state(BROKEN, TIMEOUT));
         assertThat(failures()).isGreaterThan(1);
-        scene.await(
+        await(
                 () ->
                         assertThat(
                                         server.strings(
@@ -219,7 +220,7 @@ class StoredTimersTest {
         scene.online("entity", "delete", "clock", BROKEN);
 
         assertThat(timers()).isEmpty();
-        scene.await(() -> assertThat(replica().effects().status().timers()).isZero());
+        await(() -> assertThat(replica().effects().status().timers()).isZero());
     }
 
     /** Schedules timers that are due together, and takes a snapshot. Returns their order. */
@@ -234,7 +235,7 @@ class StoredTimersTest {
                                 .current()
                                 .orElseThrow()
                                 .mark(0, TIMEOUT));
-        scene.await(() -> assertThat(state().snapshot().map(Snapshot::at)).contains(marker));
+        await(() -> assertThat(state().snapshot().map(Snapshot::at)).contains(marker));
         return keys.stream().flatMap(key -> names.stream().map(name -> key + "#" + name)).toList();
     }
 

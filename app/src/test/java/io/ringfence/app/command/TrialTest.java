@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static io.ringfence.app.command.RestoreScene.assertFilled;
@@ -52,7 +53,7 @@ class TrialTest {
 
             try (CapturedLog log = new CapturedLog(NodeRuntime.class.getName(), Level.WARN);
                     ReplicaHost<?, ?> trial = service.start()) {
-                assertWorksAlone(scene, trial);
+                assertWorksAlone( trial);
                 assertThat(log.lines()).anyMatch(line -> line.contains("is a trial of a backup"));
             }
             try (ReplicaHost<?, ?> trial =
@@ -96,14 +97,14 @@ class TrialTest {
                 .contains("is the data directory of a real node");
     }
 
-    private void assertWorksAlone(RestoreScene scene, ReplicaHost<?, ?> trial) {
+    private void assertWorksAlone( ReplicaHost<?, ?> trial) {
         trial.whileLeading("payouts", leadership -> calls.add("payouts"));
         assertFilled(trial, shop, 1);
         var orders = trial.entities(Order.class);
         assertThat(done(orders.state("unpaid", TIMEOUT)).status()).isEqualTo(Order.Status.FILLED);
 
         done(orders.submit(new Order.Place("new", "a1", 1), TIMEOUT));
-        scene.await(
+        await(
                 () ->
                         assertThat(done(orders.state("new", TIMEOUT)).status())
                                 .isEqualTo(Order.Status.FILLED));

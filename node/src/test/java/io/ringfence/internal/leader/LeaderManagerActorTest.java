@@ -1,5 +1,6 @@
 package io.ringfence.internal.leader;
 
+import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorIdentity;
@@ -17,7 +18,6 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.TestMember;
 import io.ringfence.TestNode;
 import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
@@ -269,10 +269,6 @@ class LeaderManagerActorTest {
                 .actorSelection(manager.path().child("leader"))
                 .tell(new Identify(1), Adapter.toClassic(identities.getRef()));
         return identities.receiveMessage(TestNode.TIMEOUT).getActorRef().isPresent();
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(kit.system(), assertion);
     }
 
     private record Clock(AtomicLong millis) implements GroupClock {

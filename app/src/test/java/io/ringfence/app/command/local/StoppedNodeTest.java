@@ -3,12 +3,11 @@ package io.ringfence.app.command.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.GroupBackup;
 import io.ringfence.ReplicaHost;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
+import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.app.command.CommandProcess;
 import io.ringfence.app.command.Terminal;
@@ -64,18 +63,8 @@ class StoppedNodeTest {
 
     private static ReplicaHost<CounterCommand, CounterReply> start(Path directory)
             throws Exception {
-        int port = TestPorts.free();
-        Config settings =
-                ConfigFactory.parseString(
-                        """
-                        ringfence.replica = r1
-                        akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
-                        akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
-                        akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
-                        """
-                                .formatted(port, port));
-        return ReplicaHost.start(
-                Group.of("counter", AtomicCounter.machine()).withVoters("r1"), directory, settings);
+        var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1");
+        return TestHosts.alone(group, directory, TestSettings.QUICK_CLUSTER).start();
     }
 
     private static <T> T done(CompletionStage<Outcome<T>> asked) {
