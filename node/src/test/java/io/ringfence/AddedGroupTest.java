@@ -3,7 +3,6 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
@@ -24,10 +23,7 @@ class AddedGroupTest {
     private final TestNode there = start("r2");
 
     private static TestNode start(String replica) {
-        String journal =
-                "ringfence.journals.%s.%s { class = io.ringfence.DiskJournal, disk = \"%s\" }"
-                        .formatted(ADDED, replica, Disk.empty().name());
-        Config added = ConfigFactory.parseString(journal);
+        Config added = Disk.empty().journal(ADDED, replica);
         return TestNode.start(replica, Disk.empty(), new Counter(false), added, replica);
     }
 

@@ -49,14 +49,13 @@ class BlockingCallbackTest {
     static void start() {
         Config settings =
                 ConfigFactory.parseString(
-                        """
-                        ringfence.profile = default
-                        ringfence.leader.check-quorum = 10 s
-                        ringfence.dispatcher.fork-join-executor.parallelism-max = 1
-                        ringfence.snapshots.every-entries = 1000
-                        ringfence.journals.slow.r1 { class = io.ringfence.DiskJournal, disk = "%s" }
-                        """
-                                .formatted(Disk.empty().name()));
+                                """
+                                ringfence.profile = default
+                                ringfence.leader.check-quorum = 10 s
+                                ringfence.dispatcher.fork-join-executor.parallelism-max = 1
+                                ringfence.snapshots.every-entries = 1000
+                                """)
+                        .withFallback(Disk.empty().journal("slow", "r1"));
         Counter counter = new Counter(false, state -> state, sum -> blockIf(sum < 0, sum));
         node = TestNode.start("r1", Disk.empty(), counter, settings, "r1");
         slow = Ringfence.get(node.system()).init(Group.of("slow", new Slow()).withVoters("r1"));

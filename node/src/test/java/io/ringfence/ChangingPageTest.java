@@ -153,12 +153,7 @@ class ChangingPageTest {
                 ConfigFactory.parseString(
                         "ringfence { snapshots.every-entries = 1000, leader.heartbeat = 500 ms }");
         for (String group : release.keySet()) {
-            String journal = "ringfence.journals.%s.%s.".formatted(group, replica);
-            Map<String, String> settings =
-                    Map.of(
-                            journal + "class", DiskJournal.class.getName(),
-                            journal + "disk", disk(group, replica).name());
-            journals = ConfigFactory.parseMap(settings).withFallback(journals);
+            journals = journals.withFallback(disk(group, replica).journal(group, replica));
         }
         TestNode node = TestNode.start(replica, disk("", replica), new Counter(), journals, VOTERS);
         Node started = new Node(node, new HashMap<>(), new HashMap<>());

@@ -3,6 +3,8 @@ package io.ringfence;
 import akka.persistence.PersistentRepr;
 import akka.serialization.Serialization;
 import akka.serialization.Serializers;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.RingfenceSerializer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -60,6 +62,12 @@ public final class Disk {
 
     public String name() {
         return name;
+    }
+
+    /** The settings that store the journal of that group's replica on this disk. */
+    public Config journal(String group, String replica) {
+        return ConfigFactory.parseMap(Map.of("class", DiskJournal.class.getName(), "disk", name))
+                .atPath("ringfence.journals." + group + "." + replica);
     }
 
     /** Reports each event before it is written. */

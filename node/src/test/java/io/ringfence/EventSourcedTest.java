@@ -3,7 +3,6 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
@@ -98,14 +97,7 @@ class EventSourcedTest {
     private void start(String replica, long limit) {
         Disk own = disks.computeIfAbsent(replica, name -> Disk.empty());
         Disk counter = disks.computeIfAbsent(replica + " counter", name -> Disk.empty());
-        Config journal =
-                ConfigFactory.parseString(
-                        """
-                        ringfence.journals.stock.%s {
-                          class = io.ringfence.DiskJournal, disk = "%s"
-                        }
-                        """
-                                .formatted(replica, own.name()));
+        Config journal = own.journal("stock", replica);
         TestNode node = TestNode.start(replica, counter, new Counter(), journal, VOTERS);
         nodes.add(node);
         stocks.add(

@@ -140,15 +140,10 @@ class FailingCommandsTest {
     }
 
     private Node start(String replica, long correctedFrom) {
-        Map<String, String> journals = new HashMap<>();
+        Config config = ConfigFactory.parseString("ringfence.profile = default");
         for (String group : GROUPS) {
-            String journal = "ringfence.journals.%s.%s.".formatted(group, replica);
-            journals.put(journal + "class", DiskJournal.class.getName());
-            journals.put(journal + "disk", disk(group + replica).name());
+            config = config.withFallback(disk(group + replica).journal(group, replica));
         }
-        Config config =
-                ConfigFactory.parseString("ringfence.profile = default")
-                        .withFallback(ConfigFactory.parseMap(journals));
         TestNode node = TestNode.start(replica, disk(replica), new Counter(), config, VOTERS);
         Map<String, GroupHandle<String, Long>> groups = new HashMap<>();
         for (Group<Long, String, Long> group :

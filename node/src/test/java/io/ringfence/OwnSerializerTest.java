@@ -114,19 +114,16 @@ class OwnSerializerTest {
     void start() {
         Config serializers =
                 ConfigFactory.parseString(
-                        """
-                        ringfence.journals.scales.r1 {
-                          class = io.ringfence.DiskJournal, disk = "%s"
-                        }
-                        akka.actor {
-                          serializers.posts = "io.ringfence.OwnSerializerTest$Posts"
-                          serialization-bindings {
-                            "io.ringfence.OwnSerializerTest$Post" = posts
-                            "io.ringfence.OwnSerializerTest$Weight" = posts
-                          }
-                        }
-                        """
-                                .formatted(disk.name()));
+                                """
+                                akka.actor {
+                                  serializers.posts = "io.ringfence.OwnSerializerTest$Posts"
+                                  serialization-bindings {
+                                    "io.ringfence.OwnSerializerTest$Post" = posts
+                                    "io.ringfence.OwnSerializerTest$Weight" = posts
+                                  }
+                                }
+                                """)
+                        .withFallback(disk.journal("scales", "r1"));
         node = TestNode.start("r1", Disk.empty(), new Counter(), serializers, "r1");
         Scales machine = new Scales(codec(node.system()));
         scales = Ringfence.get(node.system()).init(Group.of("scales", machine).withVoters("r1"));

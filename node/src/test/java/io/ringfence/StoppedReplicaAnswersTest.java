@@ -84,16 +84,14 @@ class StoppedReplicaAnswersTest {
     }
 
     private static Config journals(String replica) {
-        StringBuilder settings = new StringBuilder();
-        settings.append("ringfence.profile = default\n");
-        settings.append("ringfence.snapshots.every-entries = 1000\n");
+        Config settings =
+                ConfigFactory.parseString(
+                        "ringfence { profile = default, snapshots.every-entries = 1000 }");
         for (Stop stop : Stop.values()) {
             Disk disk = stop == Stop.FAILS && replica.equals("r3") ? FAILING : Disk.empty();
-            settings.append(
-                    "ringfence.journals.%s.%s { class = io.ringfence.DiskJournal, disk = \"%s\" }\n"
-                            .formatted(stop.group(), replica, disk.name()));
+            settings = settings.withFallback(disk.journal(stop.group(), replica));
         }
-        return ConfigFactory.parseString(settings.toString());
+        return settings;
     }
 
     private static Stopped stopped(Stop stop) {

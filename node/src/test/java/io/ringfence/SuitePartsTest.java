@@ -2,8 +2,6 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
@@ -39,10 +37,8 @@ class SuitePartsTest {
 
     @BeforeEach
     void start() {
-        String settings =
-                "ringfence.journals.suite.r1 { class = io.ringfence.DiskJournal, disk = \"%s\" }";
-        Config journal = ConfigFactory.parseString(settings.formatted(disk.name()));
-        node = TestNode.start("r1", disk, new Counter(), journal, "r1");
+
+        node = TestNode.start("r1", disk, new Counter(), disk.journal("suite", "r1"), "r1");
         Ringfence.get(node.system()).init(Group.of("suite", Suite.machine()).withVoters("r1"));
         node.join(node);
         service = RingfenceClient.get(node.system());

@@ -66,13 +66,13 @@ public class TestMember implements AutoCloseable {
                   replica-restart { min-backoff = 20 ms, max-backoff = 100 ms }
                   snapshot-store = ${akka.persistence.no-snapshot-store}
                   retention.akka-snapshot-size = 0
-                  chunk-store { provider = io.ringfence.persistence.MemoryChunks, disk = "%3$s" }
-                  journals.%2$s.%1$s { class = io.ringfence.DiskJournal, disk = "%3$s" }
+                  chunk-store { provider = io.ringfence.persistence.MemoryChunks, disk = "%2$s" }
                 }
                 """
-                        .formatted(replica, group, disk.name());
+                        .formatted(replica, disk.name());
         return RingfenceConfig.load(
                 over.withFallback(ConfigFactory.parseString(settings))
+                        .withFallback(disk.journal(group, replica))
                         .withFallback(TestSettings.REPLICA));
     }
 
