@@ -18,7 +18,6 @@
         <module>harness</module>
         <module>ringfence</module>
         <module>sharding</module>
-        <module>zookeeper</module>
         <module>jraft</module>
     </modules>
 

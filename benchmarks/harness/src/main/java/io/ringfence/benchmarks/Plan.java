@@ -55,12 +55,12 @@ final class Plan {
             names = "--systems",
             paramLabel = "LIST",
             split = ",",
-            defaultValue = "ringfence,ringfence-http,zookeeper,jraft",
+            defaultValue = "ringfence,ringfence-http,jraft",
             description =
                     "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
-                        + " ringfence-events, ringfence-sessions, ringfence-entities,"
-                        + " ringfence-partitions, ringfence-delayed, sharding,"
-                        + " sharding-passivation, zookeeper, jraft (default: ${DEFAULT-VALUE}).")
+                            + " ringfence-events, ringfence-sessions, ringfence-entities,"
+                            + " ringfence-partitions, ringfence-delayed, sharding,"
+                            + " sharding-passivation, jraft (default: ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(

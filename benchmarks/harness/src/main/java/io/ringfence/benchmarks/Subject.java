@@ -17,7 +17,6 @@ enum Subject {
     RINGFENCE_DELAYED("ringfence", "RingfenceDelayedPeer"),
     SHARDING("sharding", "ShardingPeer"),
     SHARDING_PASSIVATION("sharding", "ShardingPassivationPeer"),
-    ZOOKEEPER("zookeeper", "ZookeeperPeer"),
     JRAFT("jraft", "JraftPeer", "java.lang", "java.util");
 
     private final String module;

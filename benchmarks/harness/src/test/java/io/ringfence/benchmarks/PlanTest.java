@@ -69,8 +69,8 @@ class PlanTest {
                                 "--baseline=" + clone,
                                 "--rounds=1",
                                 "--figures=reads",
-                                "--systems=ringfence-http,zookeeper"))
-                .containsExactly("ringfence-http", "baseline-http", "zookeeper");
+                                "--systems=ringfence-http,jraft"))
+                .containsExactly("ringfence-http", "baseline-http", "jraft");
     }
 
     @Test

@@ -1,2 +1,0 @@
-/** Apache ZooKeeper. */
-package io.ringfence.benchmarks.zookeeper;
