@@ -1,5 +1,6 @@
 package io.ringfence.benchmarks;
 
+import java.util.Locale;
 import io.ringfence.benchmarks.load.CommandTimes;
 import io.ringfence.benchmarks.load.FailoverTimes;
 import io.ringfence.benchmarks.load.Figure;
@@ -337,7 +338,7 @@ final class Plan {
 
     private static Kind kind(String name) {
         return Arrays.stream(Kind.values())
-                .filter(kind -> kind.name().toLowerCase().equals(name))
+                .filter(kind -> kind.name().toLowerCase(Locale.ROOT).equals(name))
                 .findFirst()
                 .orElseThrow(
                         () ->

@@ -1,5 +1,6 @@
 package io.ringfence.benchmarks;
 
+import java.util.Locale;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -31,7 +32,7 @@ enum Subject {
 
     /** The name on the command line and in the column header. */
     String title() {
-        return name().toLowerCase().replace('_', '-');
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     String module() {

@@ -40,7 +40,7 @@ public final class DueTimers implements Callable<Integer> {
                     "-Xmx1g",
                     "-XX:+UseSerialGC",
                     "-XX:TieredStopAtLevel=1",
-                    "-D" + EntitiesHost.OUTSTANDING_PROPERTY + "=2048");
+                    "-D" + EntityLoad.OUTSTANDING_PROPERTY + "=2048");
 
     @Option(names = "--baseline", paramLabel = "DIR", description = "A built clone.")
     private Path baseline;
@@ -67,6 +67,7 @@ public final class DueTimers implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help, and exit.")
+    @SuppressWarnings("unused") // picocli reads it
     private boolean help;
 
     private DueTimers() {}
@@ -84,8 +85,7 @@ public final class DueTimers implements Callable<Integer> {
         // The build's jar is the last entry.
         String others = CLASS_PATH.substring(0, CLASS_PATH.lastIndexOf(':') + 1);
         String older = baseline == null ? CLASS_PATH : others + baseline.resolve(JAR);
-        try (var cluster =
-                new PartitionsCluster(EntitiesHost.class, NODES, false, HEAP_MEBIBYTES)) {
+        try (var cluster = new HostCluster(Host.Application.ENTITIES, 1, NODES, HEAP_MEBIBYTES)) {
             if (saved == null) saved = Path.of(cluster.path("saved"));
             if (!Files.exists(saved)) prepare(cluster, older);
             double own = 0;
@@ -101,7 +101,7 @@ public final class DueTimers implements Callable<Integer> {
     }
 
     /** Saves data directories that each turn starts from, with a snapshot of all timers. */
-    private void prepare(PartitionsCluster cluster, String classPath)
+    private void prepare(HostCluster cluster, String classPath)
             throws IOException, InterruptedException {
         cluster.useClassPath(classPath);
         cluster.useOptions(PREPARING);
@@ -120,7 +120,7 @@ public final class DueTimers implements Callable<Integer> {
     }
 
     /** Returns the seconds from the time of the timers until the last one has fired. */
-    private double fire(PartitionsCluster cluster, String classPath, String build)
+    private double fire(HostCluster cluster, String classPath, String build)
             throws IOException, InterruptedException {
         long startMillis = start(cluster, classPath);
         int node = leader(cluster);
@@ -148,7 +148,7 @@ public final class DueTimers implements Callable<Integer> {
     }
 
     /** Sets the nodes' clocks forward. Returns when the timers are due by the right clock. */
-    private long start(PartitionsCluster cluster, String classPath)
+    private long start(HostCluster cluster, String classPath)
             throws IOException, InterruptedException {
         for (int node = 0; node < NODES; node++) {
             Directories.copy(saved.resolve("r" + node), Path.of(cluster.path("r" + node)));
@@ -162,7 +162,7 @@ public final class DueTimers implements Callable<Integer> {
         return startMillis;
     }
 
-    private static int leader(PartitionsCluster cluster) throws IOException {
+    private static int leader(HostCluster cluster) throws IOException {
         return Integer.parseInt(cluster.ask(0, "leaders").get(0).substring(1));
     }
 }

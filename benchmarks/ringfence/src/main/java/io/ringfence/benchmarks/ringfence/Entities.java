@@ -145,6 +145,7 @@ public final class Entities implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help, and exit.")
+    @SuppressWarnings("unused") // picocli reads it
     private boolean help;
 
     /** The clusters that several parts share; null while they do not run. */
@@ -346,7 +347,7 @@ public final class Entities implements Callable<Integer> {
                                 "--rounds=1",
                                 "--outstanding=512",
                                 "--keys=" + keys,
-                                "--value-bytes=" + EntitiesHost.VALUE_BYTES,
+                                "--value-bytes=" + EntityLoad.VALUE_BYTES,
                                 "--warm-up-seconds=" + warmUpSeconds,
                                 "--warm-up-seconds-max=" + warmUpSeconds,
                                 "--seconds=" + seconds)

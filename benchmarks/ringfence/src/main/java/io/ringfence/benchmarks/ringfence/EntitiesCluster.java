@@ -17,11 +17,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
-/**
- * Three {@link EntitiesHost}s with a number of entities, and what {@link Entities} does to them.
- */
+/** Three {@link Host}s with a number of entities, and what {@link Entities} does to them. */
 final class EntitiesCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final int ENTITY_BYTES = 140;
@@ -37,7 +34,7 @@ final class EntitiesCluster implements AutoCloseable {
                     "-Xmx2g",
                     "-XX:+UseSerialGC",
                     "-Dringfence.chunk-store.written-bytes-per-second=1GiB",
-                    "-D" + EntitiesHost.OUTSTANDING_PROPERTY + "=2048");
+                    "-D" + EntityLoad.OUTSTANDING_PROPERTY + "=2048");
 
     private static final int IDLE_PARTITIONS = 2;
     private static final int FILL_STEP = 250_000;
@@ -56,7 +53,7 @@ final class EntitiesCluster implements AutoCloseable {
         }
     }
 
-    private final PartitionsCluster cluster;
+    private final HostCluster cluster;
     private final String name;
     private final int keys;
     private final List<String> measuring;
@@ -74,7 +71,7 @@ final class EntitiesCluster implements AutoCloseable {
         this.name = String.format(Locale.ROOT, "%,d entities%s", keys, build);
         this.keys = keys;
         this.measuring = Tethered.quickOptions(heapMebibytes);
-        this.cluster = new PartitionsCluster(EntitiesHost.class, NODES, false, heapMebibytes);
+        this.cluster = new HostCluster(Host.Application.ENTITIES, 1, NODES, heapMebibytes);
         cluster.useClassPath(classPath);
         print("  %s are in %s", name, cluster.path(""));
     }
@@ -88,7 +85,7 @@ final class EntitiesCluster implements AutoCloseable {
     /** Starts the nodes from a generated backup, and writes to that many random keys. */
     void restore(int writes) throws IOException, InterruptedException {
         Path backup = Path.of(cluster.path("generated"));
-        new EntitiesBackup(keys, EntitiesHost.VALUE_BYTES, 4).write(backup);
+        new EntitiesBackup(keys, EntityLoad.VALUE_BYTES, 4).write(backup);
         print("  the backup is generated");
         cluster.useOptions(PREPARING);
         restoreAll(backup.toString(), 1);
@@ -230,7 +227,7 @@ final class EntitiesCluster implements AutoCloseable {
     private double rejoin(int node, int leader) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         long missed = replica(leader).applied();
-        cluster.start(node, "-D" + EntitiesHost.METRICS_PROPERTY + "=true");
+        cluster.start(node, "-D" + Host.METRICS_PROPERTY + "=true");
         await(node, replica -> replica.votes() && replica.applied() >= missed);
         long applied = replica(leader).applied();
         await(node, replica -> replica.applied() >= applied);
@@ -264,8 +261,7 @@ final class EntitiesCluster implements AutoCloseable {
         String backup = cluster.path("backup");
         String url = cluster.ask(0, "url").get(0);
         long startNanos = System.nanoTime();
-        cluster.command(
-                "backup", "--freeze", backup, "--url", url, "--http-token", EntitiesHost.TOKEN);
+        cluster.command("backup", "--freeze", backup, "--url", url, "--http-token", Host.TOKEN);
         print("  saved after %.0f s", secondsSince(startNanos));
         for (int node = 0; node < NODES; node++) cluster.wipe(node);
         print("  stopped after %.0f s", secondsSince(startNanos));
@@ -388,21 +384,9 @@ final class EntitiesCluster implements AutoCloseable {
         }
     }
 
-    /** Shows the first errors of each node, because their logs are deleted. */
     @Override
     public void close() throws IOException {
-        try (cluster) {
-            for (int node = 0; node < NODES; node++) {
-                Path log = Path.of(cluster.path("r" + node + ".log"));
-                if (!Files.exists(log)) continue;
-                try (Stream<String> lines = Files.lines(log)) {
-                    lines.filter(line -> line.startsWith("ERROR"))
-                            .distinct()
-                            .limit(3)
-                            .forEach(line -> print("  %s: %s", log.getFileName(), line));
-                }
-            }
-        }
+        cluster.close();
     }
 
     @Override

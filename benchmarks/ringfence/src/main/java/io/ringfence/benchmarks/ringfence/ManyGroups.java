@@ -1,9 +1,7 @@
 package io.ringfence.benchmarks.ringfence;
 
 import io.ringfence.benchmarks.load.DelayProxy;
-import io.ringfence.benchmarks.load.Directories;
 import io.ringfence.benchmarks.load.Tethered;
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +25,9 @@ import java.util.stream.IntStream;
  */
 public final class ManyGroups {
     private static final int GROUPS = 24;
+    private static final int NODES = 3;
+    private static final int OUTSTANDING_PER_NODE = 192;
+    private static final int HEAP_MEBIBYTES = 1_024;
     private static final int WARM_UP_SECONDS = 15;
     private static final int SNAPSHOT_ENTRIES = 10_000;
     private static final int AFTER_SNAPSHOTS_SECONDS = 20;
@@ -50,54 +51,57 @@ public final class ManyGroups {
 
     private final String title;
     private final int groups;
-    private final String classPath;
-    private final List<Process> hosts = new ArrayList<>();
+    private final HostCluster cluster;
     private final List<Period> turns = new ArrayList<>();
 
     private long failed;
 
-    private ManyGroups(String build, int groups, String classPath) {
+    private ManyGroups(String build, int groups, String classPath) throws IOException {
         this.title = build + ", groups: " + groups;
         this.groups = groups;
-        this.classPath = classPath;
+        this.cluster = new HostCluster(Host.Application.GROUPS, groups, NODES, HEAP_MEBIBYTES);
+        List<String> options = new ArrayList<>(Tethered.memoryOptions());
+        options.add("-XX:TieredStopAtLevel=1");
+        cluster.useOptions(options);
+        cluster.useClassPath(classPath);
     }
 
     public static void main(String[] arguments) throws IOException {
         List<String> jars = new ArrayList<>(List.of(arguments));
         boolean delays = jars.remove("--delays");
         String own = System.getProperty("java.class.path");
+        for (String jar : jars) {
+            if (!Files.isRegularFile(Path.of(jar))) throw new NoSuchFileException(jar);
+        }
         List<ManyGroups> all = new ArrayList<>();
         if (!delays) all.add(new ManyGroups("ringfence", 1, own));
         all.add(new ManyGroups("ringfence", GROUPS, own));
         for (String jar : jars) {
-            if (!Files.isRegularFile(Path.of(jar))) throw new NoSuchFileException(jar);
             // This build's jar is the last on the class path, and would supply what the other
             // lacks.
             String rest = own.substring(0, own.lastIndexOf(File.pathSeparator) + 1);
             all.add(new ManyGroups(jar, GROUPS, rest + jar));
         }
-        Path root = Files.createTempDirectory("ringfence-groups");
+
         try {
-            if (delays) measureDelayed(all, root);
-            else measure(all, root);
+            if (delays) measureDelayed(all);
+            else measure(all);
         } finally {
-            all.forEach(each -> each.hosts.forEach(Process::destroy));
-            all.forEach(each -> each.hosts.forEach(host -> host.onExit().join()));
-            Directories.delete(root);
+            for (ManyGroups each : all) each.cluster.close();
         }
     }
 
-    private static void measure(List<ManyGroups> all, Path root) throws IOException {
+    private static void measure(List<ManyGroups> all) throws IOException {
         for (ManyGroups each : all) {
-            each.warmUp(root, Optional.empty());
+            each.warmUp(Optional.empty());
             each.writeThroughSnapshots();
         }
         takeTurns(all, "");
     }
 
-    private static void measureDelayed(List<ManyGroups> all, Path root) throws IOException {
+    private static void measureDelayed(List<ManyGroups> all) throws IOException {
         DelayProxy proxy = new DelayProxy();
-        for (ManyGroups each : all) each.warmUp(root, Optional.of(proxy));
+        for (ManyGroups each : all) each.warmUp(Optional.of(proxy));
         for (int millis : ROUND_TRIPS_MILLIS) {
             proxy.delay(Duration.ofMillis(millis).dividedBy(2));
             takeTurns(all, "round trip + " + millis + " ms, ");
@@ -113,15 +117,13 @@ public final class ManyGroups {
         all.forEach(each -> System.out.println(heading + each));
     }
 
-    private void warmUp(Path root, Optional<DelayProxy> proxy) throws IOException {
+    private void warmUp(Optional<DelayProxy> proxy) throws IOException {
         System.err.println("starting and warming up: " + title);
-        Path directory = Files.createTempDirectory(root, "cluster");
-        List<String> seeds = new ArrayList<>();
-        while (seeds.size() < 3) seeds.add(OutboxCalls.freeAddress());
-        for (String address : seeds) {
-            int bound = port(proxy.isEmpty() ? address : OutboxCalls.freeAddress());
-            if (proxy.isPresent()) proxy.get().forward(port(address), bound);
-            start(directory, address, bound, seeds);
+        for (int node = 0; node < NODES; node++) {
+            int port = port(cluster.address(node));
+            int bound = proxy.isEmpty() ? port : port(OutboxCalls.freeAddress());
+            if (proxy.isPresent()) proxy.get().forward(port, bound);
+            cluster.start(node, "-Dakka.remote.artery.bind.port=" + bound);
         }
         load(WARM_UP_SECONDS);
     }
@@ -143,40 +145,19 @@ public final class ManyGroups {
                 load(seconds).slowestShare());
     }
 
-    private void start(Path directory, String address, int bound, List<String> seeds)
-            throws IOException {
-        String replica = "r" + hosts.size();
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(Tethered.memoryOptions());
-        words.add("-Dakka.remote.artery.bind.port=" + bound);
-        words.addAll(
-                List.of("-XX:TieredStopAtLevel=1", "-cp", classPath, GroupsHost.class.getName()));
-        words.addAll(List.of(replica, directory.resolve(replica).toString(), address));
-        words.addAll(List.of(String.join(",", seeds), String.valueOf(groups)));
-        hosts.add(new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT).start());
-    }
-
     private Period load(int seconds) throws IOException {
-        for (Process host : hosts) host.outputWriter().append(seconds + "\n").flush();
+
         double sum = 0;
         double worst = 0;
         long[] bySecond = new long[seconds];
-        for (Process host : hosts) {
-            String[] figures = result(host.inputReader()).split(" ", -1);
-            sum += Double.parseDouble(figures[1]);
-            worst = Math.max(worst, Double.parseDouble(figures[2]));
-            failed += Long.parseLong(figures[3]);
-            for (int i = 0; i < seconds; i++) bySecond[i] += Long.parseLong(figures[4 + i]);
+        for (List<String> figures :
+                cluster.askAll("load-groups " + seconds + " " + OUTSTANDING_PER_NODE)) {
+            sum += Double.parseDouble(figures.get(0));
+            worst = Math.max(worst, Double.parseDouble(figures.get(1)));
+            failed += Long.parseLong(figures.get(2));
+            for (int i = 0; i < seconds; i++) bySecond[i] += Long.parseLong(figures.get(3 + i));
         }
         return new Period(sum, worst, bySecond);
-    }
-
-    private static String result(BufferedReader output) throws IOException {
-        for (String line = output.readLine(); line != null; line = output.readLine()) {
-            if (line.startsWith(GroupsHost.RESULT)) return line;
-        }
-        throw new IOException("a host has exited; its messages are above");
     }
 
     private double median(ToDoubleFunction<Period> figure) {

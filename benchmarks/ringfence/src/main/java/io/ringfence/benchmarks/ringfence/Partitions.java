@@ -47,8 +47,13 @@ public final class Partitions {
         return values.stream().sorted().toList().get(values.size() / 2);
     }
 
+    private static HostCluster partitioned(int nodes, int heapMebibytes) throws IOException {
+        return new HostCluster(
+                Host.Application.PARTITIONS, MapLoad.PARTITIONS, nodes, heapMebibytes);
+    }
+
     private static double mebibytesHeld(int nodes) throws IOException, InterruptedException {
-        try (PartitionsCluster cluster = new PartitionsCluster(nodes, true, SMALL_HEAP_MEBIBYTES)) {
+        try (HostCluster cluster = partitioned(nodes, SMALL_HEAP_MEBIBYTES)) {
             cluster.startAll();
             double held = Long.parseLong(cluster.ask(0, "fill").get(0)) / (double) (1 << 20);
             System.out.printf(
@@ -62,9 +67,9 @@ public final class Partitions {
     }
 
     private static void compareCpu() throws IOException, InterruptedException {
-        try (PartitionsCluster three = new PartitionsCluster(3, true, HEAP_MEBIBYTES);
-                PartitionsCluster six = new PartitionsCluster(6, true, HEAP_MEBIBYTES)) {
-            for (PartitionsCluster each : List.of(three, six)) {
+        try (HostCluster three = partitioned(3, HEAP_MEBIBYTES);
+                HostCluster six = partitioned(6, HEAP_MEBIBYTES)) {
+            for (HostCluster each : List.of(three, six)) {
                 each.startAll();
                 each.askService(
                         "load k "
@@ -72,7 +77,7 @@ public final class Partitions {
                                 + " "
                                 + WARM_UP_OUTSTANDING);
             }
-            for (PartitionsCluster each : List.of(three, six)) printIdle(each);
+            for (HostCluster each : List.of(three, six)) printIdle(each);
             compareCpu(
                     three,
                     six,
@@ -90,8 +95,7 @@ public final class Partitions {
         }
     }
 
-    private static void compareCpu(
-            PartitionsCluster three, PartitionsCluster six, String title, String load)
+    private static void compareCpu(HostCluster three, HostCluster six, String title, String load)
             throws IOException {
         List<Double> ratios = new ArrayList<>();
         for (int turn = 0; turn < TURNS; turn++) {
@@ -105,8 +109,7 @@ public final class Partitions {
                 median(ratios));
     }
 
-    private static void printIdle(PartitionsCluster cluster)
-            throws IOException, InterruptedException {
+    private static void printIdle(HostCluster cluster) throws IOException, InterruptedException {
         long before = LongStream.of(cluster.cpuMicros()).sum();
         TimeUnit.SECONDS.sleep(TURN_SECONDS);
         double micros = LongStream.of(cluster.cpuMicros()).sum() - (double) before;
@@ -117,7 +120,7 @@ public final class Partitions {
                 micros / cluster.size() / TURN_SECONDS / 10_000);
     }
 
-    private static double busiestMicros(PartitionsCluster cluster, String load) throws IOException {
+    private static double busiestMicros(HostCluster cluster, String load) throws IOException {
         long[] before = cluster.cpuMicros();
         long startNanos = System.nanoTime();
         List<String> result = cluster.askService(load);
@@ -143,9 +146,9 @@ public final class Partitions {
     }
 
     private static void compareFailovers() throws IOException, InterruptedException {
-        try (PartitionsCluster single = new PartitionsCluster(3, false, HEAP_MEBIBYTES);
-                PartitionsCluster six = new PartitionsCluster(6, true, HEAP_MEBIBYTES)) {
-            for (PartitionsCluster each : List.of(single, six)) {
+        try (HostCluster single = new HostCluster(Host.Application.GROUPS, 1, 3, HEAP_MEBIBYTES);
+                HostCluster six = partitioned(6, HEAP_MEBIBYTES)) {
+            for (HostCluster each : List.of(single, six)) {
                 each.startAll();
                 each.askAll("load k " + WARM_UP_SECONDS_PER_NODE * each.size() + " 64");
             }
@@ -165,7 +168,7 @@ public final class Partitions {
     }
 
     /** Kills the leader of that partition, and returns the longest wait at any that it led. */
-    private static double failoverMillis(PartitionsCluster cluster, int partition)
+    private static double failoverMillis(HostCluster cluster, int partition)
             throws IOException, InterruptedException {
         cluster.askAll("load k 4 8");
         List<String> leaders = cluster.ask(0, "leaders");

@@ -7,17 +7,14 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A service without a replica, which writes to {@link PartitionsHost}s for each line of input. */
+/** A service without a replica, which writes to {@link Host}s for each line of input. */
 public final class PartitionsService {
     /** As in the manual. */
     private static final String SETTINGS =
@@ -47,22 +44,17 @@ public final class PartitionsService {
                 ConfigFactory.parseString(SETTINGS.replace("%s", arguments[0]))
                         .withFallback(ConfigFactory.load());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "ringfence", config);
-        PartitionsHost.KeyedMap machine = new PartitionsHost.KeyedMap();
+        MapLoad.KeyedMap machine = new MapLoad.KeyedMap();
         var map = RingfenceClient.get(system).partitioned("map", machine.codec(), machine::key);
-        BufferedReader input =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line = input.readLine(); line != null; line = input.readLine()) {
-            String[] words = line.split(" ", -1);
-            System.out.println(
-                    PartitionsHost.RESULT
-                            + (words[0].equals("pace")
-                                    ? pace(map, words)
-                                    : PartitionsHost.load(map::submit, words)));
-        }
+        Host.serve(
+                words ->
+                        words[0].equals("pace")
+                                ? pace(map, words)
+                                : MapLoad.load(map::submit, words));
         system.terminate();
     }
 
-    /** Like {@link PartitionsHost#load}, but the last word is the number of writes a second. */
+    /** Like {@link MapLoad#load}, but the last word is the number of writes a second. */
     private static String pace(
             PartitionedClient<EventMap.Command, EventMap.Reply> map, String[] words) {
         int perSecond = Integer.parseInt(words[3]);
@@ -72,8 +64,7 @@ public final class PartitionsService {
             LockSupport.parkNanos(
                     startNanos + TimeUnit.SECONDS.toNanos(n) / perSecond - System.nanoTime());
             writes.add(
-                    map.submit(PartitionsHost.anyWrite(words[1]), PartitionsHost.TIMEOUT)
-                            .toCompletableFuture());
+                    map.submit(MapLoad.anyWrite(words[1]), MapLoad.TIMEOUT).toCompletableFuture());
         }
         long done =
                 writes.stream()

@@ -49,15 +49,18 @@ public final class Reports {
         public String toString() {
             return "p99 %s ms in %s s, %s snapshots; %s"
                     .formatted(
-                            p99Millis, seconds, snapshots ? "with" : "without", writes.in(seconds));
+                            p99Millis,
+                            seconds,
+                            snapshots ? "with" : "without",
+                            writes.in((double) seconds));
         }
     }
 
-    private final PartitionsCluster cluster;
+    private final HostCluster cluster;
     private final int leader;
 
     /** Starts the nodes, and warms them up on a few keys. */
-    private Reports(PartitionsCluster cluster) throws IOException, InterruptedException {
+    private Reports(HostCluster cluster) throws IOException, InterruptedException {
         this.cluster = cluster;
         cluster.startAll();
         this.leader = Integer.parseInt(cluster.ask(0, "leaders").get(0).substring(1));
@@ -73,7 +76,7 @@ public final class Reports {
         }
         if (!parts.equals(List.of("yield"))) withoutImport(parts);
         if (!parts.contains("yield")) return;
-        try (PartitionsCluster empty = newCluster()) {
+        try (HostCluster empty = newCluster()) {
             Reports group = new Reports(empty);
             Path file = group.file();
             group.beside("an import", () -> timed("an import", () -> group.load(file)));
@@ -83,8 +86,8 @@ public final class Reports {
 
     private static void withoutImport(List<String> parts)
             throws IOException, InterruptedException, SQLException {
-        try (PartitionsCluster first = newCluster();
-                PartitionsCluster second = newCluster()) {
+        try (HostCluster first = newCluster();
+                HostCluster second = newCluster()) {
             Reports group = new Reports(first);
             double submitSeconds = timed("submitting", group::fill);
             if (parts.contains("scan")) {
@@ -104,8 +107,8 @@ public final class Reports {
         }
     }
 
-    private static PartitionsCluster newCluster() throws IOException {
-        return new PartitionsCluster(EntitiesHost.class, NODES, false, HEAP_MEBIBYTES);
+    private static HostCluster newCluster() throws IOException {
+        return new HostCluster(Host.Application.ENTITIES, 1, NODES, HEAP_MEBIBYTES);
     }
 
     private static double timed(String what, Work work)
@@ -128,8 +131,7 @@ public final class Reports {
 
     private void export() throws IOException, InterruptedException {
         Path file = Path.of(cluster.path("export.jsonl"));
-        cluster.commandInto(
-                file, "export", "value", "--url", url(), "--http-token", EntitiesHost.TOKEN);
+        cluster.commandInto(file, "export", "value", "--url", url(), "--http-token", Host.TOKEN);
         try (Stream<String> lines = Files.lines(file)) {
             require(lines.count(), KEYS, "lines");
         }
@@ -137,7 +139,7 @@ public final class Reports {
 
     private Path file() throws IOException {
         Path file = Path.of(cluster.path("import.jsonl"));
-        RandomValues values = new RandomValues(EntitiesHost.VALUE_BYTES);
+        RandomValues values = new RandomValues(EntityLoad.VALUE_BYTES);
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
             for (int key = 0; key < KEYS; key++) {
                 String value = RingfenceEventsPeer.text(values.next());
@@ -157,7 +159,7 @@ public final class Reports {
                 "--url",
                 url(),
                 "--http-token",
-                EntitiesHost.TOKEN);
+                Host.TOKEN);
         print("  %s", Files.readString(output).strip());
     }
 

@@ -2,13 +2,11 @@ package io.ringfence.benchmarks.ringfence;
 
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.benchmarks.ringfence.EventMap.Put;
 import io.ringfence.benchmarks.ringfence.EventMap.Reply;
 import io.ringfence.entity.Entity;
-import java.nio.file.Path;
 
 /** One value of {@link EventMap} as an entity. */
 public final class Value implements Entity<Value.State, Put, Value.Written, Reply> {
@@ -31,13 +29,7 @@ public final class Value implements Entity<Value.State, Put, Value.Written, Repl
 
     static ReplicaHost<?, ?> start(Group<?, ?, ?> group, String[] arguments)
             throws InterruptedException {
-        return setup(group, arguments).start();
-    }
-
-    static ReplicaSetup<?, ?> setup(Group<?, ?, ?> group, String[] arguments) {
-        return ReplicaSetup.of(group, Path.of(arguments[1]))
-                .withNode(arguments[0], arguments[2])
-                .withSeeds(arguments[3].split(","));
+        return Host.setup(group, arguments).start();
     }
 
     @Override

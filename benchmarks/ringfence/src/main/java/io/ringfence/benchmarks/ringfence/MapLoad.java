@@ -1,9 +1,8 @@
 package io.ringfence.benchmarks.ringfence;
 
 import io.ringfence.Group;
-import io.ringfence.GroupHandle;
+import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
@@ -18,13 +17,8 @@ import io.ringfence.benchmarks.ringfence.EventMap.Reply;
 import io.ringfence.benchmarks.ringfence.EventMap.State;
 import io.ringfence.benchmarks.ringfence.EventMap.Written;
 import io.ringfence.protocol.Rejection;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,13 +27,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One node of {@link Partitions}. It responds to each line of its input with a line of figures. */
-public final class PartitionsHost {
-    static final String RESULT = "measured ";
+/** What a {@link Host} of maps does for {@link Partitions} and {@link ManyGroups}. */
+final class MapLoad implements Host.Requests {
     static final int PARTITIONS = 24;
     private static final int VALUE_BYTES = 2_048;
     private static final int FILL_BATCH = 64;
@@ -77,69 +71,38 @@ public final class PartitionsHost {
         }
     }
 
-    private final Group<?, Command, Reply> group;
+    private final List<HostedGroup<Command, Reply>> plainGroups = new ArrayList<>();
     private final ReplicaHost<Command, Reply> host;
     private final AtomicLongArray failed = new AtomicLongArray(PARTITIONS);
     private final Semaphore stopped = new Semaphore(0);
     private volatile boolean probing;
 
-    private PartitionsHost(Group<?, Command, Reply> group, ReplicaHost<Command, Reply> host) {
-        this.group = group;
+    /** Waits until each group without partitions serves. */
+    MapLoad(List<? extends Group<?, Command, Reply>> groups, ReplicaHost<Command, Reply> host) {
         this.host = host;
-    }
-
-    /** Takes its id, its directory, its address, the seed nodes, and whether it has partitions. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        String[] seeds = arguments[3].split(",", -1);
-        List<String> voters = IntStream.range(0, seeds.length).mapToObj(n -> "r" + n).toList();
-        var map =
-                Boolean.parseBoolean(arguments[4])
-                        ? Group.of("map", new KeyedMap()).withPartitions(PARTITIONS)
-                        : Group.of("map", new EventMap());
-        var group = map.withVoters(voters);
-        try (var host =
-                ReplicaSetup.of(group, Path.of(arguments[1]))
-                        .withNode(arguments[0], arguments[2])
-                        .withSeeds(seeds)
-                        .start()) {
-            PartitionsHost node = new PartitionsHost(group, host);
-            BufferedReader input =
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-            for (String line = input.readLine(); line != null; line = input.readLine()) {
-                System.out.println(RESULT + node.respond(line.split(" ", -1)));
-            }
+        for (Group<?, Command, Reply> group : groups) {
+            if (group.partitions() == 0) plainGroups.add(host.group(group));
+        }
+        for (HostedGroup<Command, Reply> group : plainGroups) {
+            group.query(new Get(""), Duration.ofMinutes(5))
+                    .toCompletableFuture()
+                    .join()
+                    .orElseThrow();
         }
     }
 
-    private Object respond(String[] words) throws InterruptedException {
+    @Override
+    public Object respond(String[] words) throws InterruptedException {
         return switch (words[0]) {
-            case "ready" -> host.readiness().toCompletableFuture().join().ready();
-            case "leaders" -> leaders();
             case "fill" -> fill();
             case "load" -> load(host::submit, words);
+            case "load-groups" ->
+                    loadGroups(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             case "probe" -> startProbes();
             case "delays" -> delays();
             case "failures" -> stopProbes();
             default -> throw new IllegalArgumentException(words[0]);
         };
-    }
-
-    /** For each partition. Without partitions, the one leader stands for all of them. */
-    private String leaders() {
-        if (group.partitions() == 0) {
-            String leader =
-                    host.group()
-                            .thenCompose(GroupHandle::status)
-                            .toCompletableFuture()
-                            .join()
-                            .leader()
-                            .orElse("-");
-            return String.join(" ", Collections.nCopies(PARTITIONS, leader));
-        }
-        var view = Internals.of(host.partitioned(group)).current().orElseThrow().view();
-        return view.partitions()
-                .mapToObj(p -> view.leader(p).orElse("-"))
-                .collect(Collectors.joining(" "));
     }
 
     /** The bytes of values that were stored before the first write was rejected as full. */
@@ -160,7 +123,7 @@ public final class PartitionsHost {
             List<Outcome<Reply>> outcomes = batch.stream().map(CompletableFuture::join).toList();
             stored +=
                     outcomes.stream().filter(Outcome.Done.class::isInstance).count() * VALUE_BYTES;
-            if (outcomes.stream().anyMatch(PartitionsHost::isFull)) return stored;
+            if (outcomes.stream().anyMatch(MapLoad::isFull)) return stored;
         }
     }
 
@@ -189,6 +152,43 @@ public final class PartitionsHost {
         loop.stop();
         ClosedLoop.Measured measured = loop.measured();
         return measured.done() + " " + measured.failed();
+    }
+
+    /**
+     * Returns the writes a second, their p99 in milliseconds, the number of failed writes, and the
+     * writes of each second.
+     */
+    private String loadGroups(int seconds, int outstanding) throws InterruptedException {
+        LongAdder writes = new LongAdder();
+        ClosedLoop loop =
+                ClosedLoop.start(
+                        () -> {
+                            writes.increment();
+                            return writeToAnyGroup();
+                        },
+                        outstanding);
+        TimeUnit.SECONDS.sleep(1);
+        loop.reset();
+        writes.reset();
+        StringBuilder each = new StringBuilder();
+        long startNanos = System.nanoTime();
+        for (int second = 1; second <= seconds; second++) {
+            TimeUnit.NANOSECONDS.sleep(
+                    startNanos + TimeUnit.SECONDS.toNanos(second) - System.nanoTime());
+            each.append(' ').append(writes.sumThenReset());
+        }
+        ClosedLoop.Measured measured = loop.measured();
+        loop.stop();
+        return measured.perSecond() + " " + measured.p99Millis() + " " + measured.failed() + each;
+    }
+
+    private CompletableFuture<?> writeToAnyGroup() {
+        int key = ThreadLocalRandom.current().nextInt(10_000);
+        return plainGroups
+                .get(key % plainGroups.size())
+                .submit(new Put("k" + key, "v"), TIMEOUT)
+                .toCompletableFuture()
+                .thenApply(Outcome::orElseThrow);
     }
 
     static Command anyWrite(String prefix) {

@@ -2,26 +2,17 @@ package io.ringfence.benchmarks.ringfence;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.benchmarks.load.RandomValues;
-import io.ringfence.benchmarks.load.Site;
 import io.ringfence.entity.EntityClient;
-import io.ringfence.http.HttpListening;
-import io.ringfence.http.OperatorHttp;
-import io.ringfence.http.Token;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.table.StateTable;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.charset.StandardCharsets;
@@ -44,18 +35,13 @@ import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
- * One node of {@link Entities} or {@link Reports}. It responds to each line of its input with a
- * line of figures.
+ * What a {@link Host} of entities does for {@link Entities}, {@link DueTimers} and {@link Reports}.
  */
-public final class EntitiesHost {
-    /** Without a token the commands would need the inspector, which makes entries larger. */
-    static final String TOKEN = "benchmarks";
-
+final class EntityLoad implements Host.Requests {
     /** With its JSON and an id such as {@code value/k1234567}, an entity has 137 bytes. */
     static final int VALUE_BYTES = 111;
 
     static final String OUTSTANDING_PROPERTY = "benchmarks.outstanding";
-    static final String METRICS_PROPERTY = "benchmarks.metrics";
 
     private static final RandomValues VALUES = new RandomValues(VALUE_BYTES);
     private static final int BUCKET_MICROS = 100;
@@ -81,7 +67,7 @@ public final class EntitiesHost {
     private Thread writer;
     private volatile boolean writing;
 
-    private EntitiesHost(Group<?, ?, ?> group, ReplicaHost<?, ?> host, String url) {
+    EntityLoad(Group<?, ?, ?> group, ReplicaHost<?, ?> host, String url) {
         this.url = url;
         this.host = host;
         this.partitions = host.partitioned(group);
@@ -89,35 +75,9 @@ public final class EntitiesHost {
         this.alarms = host.entities(Alarm.class);
     }
 
-    /** Takes its id, its directory, its address, the seed nodes, and last the partitions. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        Group<?, ?, ?> group =
-                Value.group(new Value(), new Alarm())
-                        .withPartitions(Integer.parseInt(arguments[5]));
-        ReplicaSetup<?, ?> setup = Value.setup(group, arguments);
-        if (Boolean.getBoolean(METRICS_PROPERTY)) {
-            setup = setup.withMetrics(new SimpleMeterRegistry());
-        }
-        HttpListening listening = HttpListening.at(Site.HOST, 0).withToken(Token.of(TOKEN));
-        try (var host = setup.start();
-                var http = OperatorHttp.start(host, listening)) {
-            EntitiesHost node = new EntitiesHost(group, host, http.urlAt(Site.HOST));
-            BufferedReader input =
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-            for (String line = input.readLine(); line != null; line = input.readLine()) {
-                System.out.println(PartitionsHost.RESULT + node.respond(line.split(" ", -1)));
-            }
-        }
-    }
-
-    private Object respond(String[] words) throws InterruptedException {
+    @Override
+    public Object respond(String[] words) throws InterruptedException {
         return switch (words[0]) {
-            case "ready" -> host.readiness().toCompletableFuture().join().ready();
-            case "leaders" ->
-                    Internals.of(partitions)
-                            .current()
-                            .flatMap(all -> all.view().leader(0))
-                            .orElse("-");
             case "replica" -> replica();
             case "snapshot" ->
                     partitions

@@ -16,38 +16,38 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * The processes of some {@link PartitionsHost}s or {@link EntitiesHost}s, which use the quick
- * compiler.
- */
-final class PartitionsCluster implements AutoCloseable {
+/** The processes of some {@link Host}s, which use the quick compiler. */
+final class HostCluster implements AutoCloseable {
     private static final Duration FORMING = Duration.ofMinutes(15);
 
-    private final Path directory = Files.createTempDirectory("ringfence-partitions");
+    private final Path directory = Files.createTempDirectory("ringfence-hosts");
     private final List<String> addresses = new ArrayList<>();
-    private final Class<?> application;
+    private final Host.Application application;
     private final Process[] hosts;
-    private final boolean partitioned;
+
     private List<String> options;
     private String classPath = System.getProperty("java.class.path");
-    private int entityPartitions = 1;
+    private int count;
     private Process service;
 
-    PartitionsCluster(int nodes, boolean partitioned, int heapMebibytes) throws IOException {
-        this(PartitionsHost.class, nodes, partitioned, heapMebibytes);
-    }
-
-    PartitionsCluster(Class<?> application, int nodes, boolean partitioned, int heapMebibytes)
+    /**
+     * @param count the partitions or the groups of the application
+     */
+    HostCluster(Host.Application application, int count, int nodes, int heapMebibytes)
             throws IOException {
         this.application = application;
+        this.count = count;
         this.hosts = new Process[nodes];
-        this.partitioned = partitioned;
         this.options = Tethered.quickOptions(heapMebibytes);
         while (addresses.size() < nodes) addresses.add(OutboxCalls.freeAddress());
     }
 
     int size() {
         return hosts.length;
+    }
+
+    String address(int node) {
+        return addresses.get(node);
     }
 
     void startAll() throws IOException, InterruptedException {
@@ -57,7 +57,7 @@ final class PartitionsCluster implements AutoCloseable {
     }
 
     void startAll(int partitions) throws IOException, InterruptedException {
-        entityPartitions = partitions;
+        count = partitions;
         startAll();
     }
 
@@ -110,13 +110,13 @@ final class PartitionsCluster implements AutoCloseable {
                 launch(
                         "r" + node,
                         List.of(moreOptions),
-                        application.getName(),
+                        Host.class.getName(),
                         "r" + node,
                         directory.resolve("r" + node).toString(),
                         addresses.get(node),
                         String.join(",", addresses),
-                        String.valueOf(partitioned),
-                        String.valueOf(entityPartitions));
+                        application.name(),
+                        String.valueOf(count));
     }
 
     private Process launch(String name, List<String> moreOptions, String main, String... arguments)
@@ -177,12 +177,9 @@ final class PartitionsCluster implements AutoCloseable {
     private boolean isEven() throws IOException {
         if (!askAll("ready").stream().allMatch(words -> words.get(0).equals("true"))) return false;
         List<String> leaders = ask(0, "leaders");
-        if (!partitioned) return !leaders.contains("-");
+        if (application != Host.Application.PARTITIONS) return !leaders.contains("-");
         return IntStream.range(0, size())
-                .allMatch(
-                        node ->
-                                Collections.frequency(leaders, "r" + node)
-                                        == PartitionsHost.PARTITIONS / size());
+                .allMatch(node -> Collections.frequency(leaders, "r" + node) == count / size());
     }
 
     List<String> ask(int node, String line) throws IOException {
@@ -204,8 +201,8 @@ final class PartitionsCluster implements AutoCloseable {
     private List<String> result(Process process, String name) throws IOException {
         BufferedReader output = process.inputReader();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
-            if (line.startsWith(PartitionsHost.RESULT)) {
-                return List.of(line.substring(PartitionsHost.RESULT.length()).split(" ", -1));
+            if (line.startsWith(Host.RESULT)) {
+                return List.of(line.substring(Host.RESULT.length()).split(" ", -1));
             }
         }
         throw new IOException(
@@ -229,8 +226,30 @@ final class PartitionsCluster implements AutoCloseable {
         return micros;
     }
 
+    /** Shows the first errors of each node, because their logs are deleted. */
+    private void printErrors() throws IOException {
+        for (int node = 0; node < size(); node++) {
+            Path log = directory.resolve("r" + node + ".log");
+            if (!Files.exists(log)) continue;
+            try (Stream<String> lines = Files.lines(log)) {
+                lines.filter(line -> line.startsWith("ERROR"))
+                        .distinct()
+                        .limit(3)
+                        .forEach(line -> Entities.print("  %s: %s", log.getFileName(), line));
+            }
+        }
+    }
+
     @Override
     public void close() throws IOException {
+        try {
+            printErrors();
+        } finally {
+            stopAndDelete();
+        }
+    }
+
+    private void stopAndDelete() throws IOException {
         List<Process> started =
                 Stream.concat(Stream.of(service), Stream.of(hosts))
                         .filter(Objects::nonNull)
@@ -244,6 +263,8 @@ final class PartitionsCluster implements AutoCloseable {
     public String toString() {
         return size()
                 + " nodes with "
-                + (partitioned ? PartitionsHost.PARTITIONS + " partitions" : "one group");
+                + count
+                + (application == Host.Application.GROUPS ? " group" : " partition")
+                + (count == 1 ? "" : "s");
     }
 }
