@@ -37,7 +37,6 @@ class SuitePartsTest {
 
     @BeforeEach
     void start() {
-
         node = TestNode.start("r1", disk, new Counter(), disk.journal("suite", "r1"), "r1");
         Ringfence.get(node.system()).init(Group.of("suite", Suite.machine()).withVoters("r1"));
         node.join(node);

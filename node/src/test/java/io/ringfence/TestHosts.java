@@ -1,10 +1,10 @@
 package io.ringfence;
 
-import io.ringfence.api.internal.Internals;
 import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.protocol.partition.MoveRules;
 import io.ringfence.protocol.partition.Placement;
 import java.nio.file.Path;

@@ -16,7 +16,6 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.Internals;
 import io.ringfence.internal.runtime.HostPort;
 import java.time.Duration;
 import java.util.Collection;

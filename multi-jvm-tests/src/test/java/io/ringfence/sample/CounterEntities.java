@@ -1,8 +1,5 @@
 package io.ringfence.sample;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.typesafe.config.ConfigFactory;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
@@ -12,12 +9,7 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
-import io.ringfence.http.OperatorHttp;
-import io.ringfence.persistence.Database;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,7 +17,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
@@ -96,28 +87,15 @@ public final class CounterEntities {
         this.counters = counters;
     }
 
-    /**
-     * @param arguments the data directory, the port for operators, the port for clients, and
-     *     optionally the URL, the user and the password of an external database
-     */
+    /** The database of the arguments, if they have one, is the node's external one. */
     public static void main(String[] arguments) throws InterruptedException, IOException {
-        var group = Group.of("counters", new Counter()).withVoters("r1", "r2", "r3");
-        var setup =
-                ReplicaSetup.of(group, Path.of(arguments[0]))
-                        .withOverrides(ConfigFactory.parseString("ringfence.inspector = on"))
+        SampleNode node = SampleNode.of(arguments);
+        ReplicaSetup<?, ?> setup =
+                node.setup(node.placed(Group.of("counters", new Counter())))
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
-        if (arguments.length > 3) {
-            setup = setup.withDatabase(new Database(arguments[3], arguments[4], arguments[5]));
-        }
+        if (node.database().isPresent()) setup = setup.withDatabase(node.database().get());
         var host = setup.start();
-        CounterEntities node = new CounterEntities(host.entities(Counter.class));
-        HttpServer server =
-                HttpServer.create(
-                        new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[2])), 0);
-        server.setExecutor(Executors.newCachedThreadPool());
-        server.createContext("/", node::handle);
-        server.start();
-        OperatorHttp.start(host, "127.0.0.1", Integer.parseInt(arguments[1]));
+        node.serve(host, new CounterEntities(host.entities(Counter.class))::respond);
     }
 
     /** The keys sort like their numbers. */
@@ -125,28 +103,11 @@ public final class CounterEntities {
         return String.valueOf(1_000_000_000 + number);
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        String body;
-        int status = 200;
-        try {
-            body = respond(exchange.getRequestURI().getPath().split("/", -1)).toString();
-        } catch (RuntimeException e) {
-            // Without an outcome in the response, the test's client fails.
-            body = '"' + e.toString().replace('"', ' ') + '"';
-            status = 500;
-        }
-        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-        try (exchange) {
-            exchange.sendResponseHeaders(status, bytes.length);
-            exchange.getResponseBody().write(bytes);
-        }
-    }
-
-    /** The path has a verb, and the number of a counter or the two ends of a range. */
-    private Object respond(String[] path) {
-        int first = Integer.parseInt(path[2]);
-        int end = Integer.parseInt(path[path.length - 1]);
-        return switch (path[1]) {
+    /** A verb takes the number of a counter or the two ends of a range. */
+    private Object respond(String[] words) {
+        int first = Integer.parseInt(words[1]);
+        int end = Integer.parseInt(words[words.length - 1]);
+        return switch (words[0]) {
             case "add" -> submit(new Add(key(first), 1, false)).join().orElseThrow();
             case "read" ->
                     counters.state(key(first), WITHIN)
@@ -158,7 +119,7 @@ public final class CounterEntities {
             case "set-timers" -> submitAll(first, end, n -> new Add(key(n), 0, true));
             case "totals" -> scan(first, end, State::total);
             case "fired" -> scan(first, end, State::fired);
-            default -> throw new IllegalArgumentException(path[1]);
+            default -> throw new IllegalArgumentException(words[0]);
         };
     }
 

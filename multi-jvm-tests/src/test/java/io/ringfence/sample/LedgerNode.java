@@ -1,25 +1,19 @@
 package io.ringfence.sample;
 
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.Ledger;
 import io.ringfence.Ledger.Command;
 import io.ringfence.Ledger.Totals;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
-import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -29,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
-/** An application with a partitioned {@link Ledger}. It responds to each line of its input. */
+/** An application with a partitioned {@link Ledger}. */
 public final class LedgerNode {
     private static final Duration WITHIN = Duration.ofMinutes(4);
     private static final int ACCOUNTS = 40;
@@ -46,7 +40,7 @@ public final class LedgerNode {
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicLong rejected = new AtomicLong();
     private final Semaphore halted = new Semaphore(0);
-    private int clients;
+    private volatile int clients;
     private volatile Executor afterAPause;
     private volatile boolean halting;
     private volatile long awaitedNanos;
@@ -55,34 +49,17 @@ public final class LedgerNode {
         this.ledger = ledger;
     }
 
-    /**
-     * @param arguments the data directory, the port for operators, the number of partitions, and
-     *     the initial nodes
-     */
     public static void main(String[] arguments) throws InterruptedException, IOException {
         Ledger machine = new Ledger();
-        var group =
-                Group.of("ledger", machine)
-                        .withPartitions(Integer.parseInt(arguments[2]))
-                        .withVoters(arguments[3].split(",", -1));
+        SampleNode node = SampleNode.of(arguments);
+        var group = node.placed(Group.of("ledger", machine));
         Outbox<Ledger.Event, Command> credits =
                 Outbox.each(
                         Ledger.CREDITS,
                         DeliveryPolicy.DEFAULT.withAttempts(1),
                         LedgerNode::deliver);
-        var host =
-                ReplicaSetup.of(group, Path.of(arguments[0]))
-                        .withOverrides(ConfigFactory.parseString("ringfence.inspector = on"))
-                        .withOutbox(machine, credits)
-                        .start();
-        OperatorHttp.start(host, "127.0.0.1", Integer.parseInt(arguments[1]));
-        LedgerNode node = new LedgerNode(host.partitioned(group));
-        BufferedReader in =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line = in.readLine(); line != null; line = in.readLine()) {
-            String[] words = line.split(" ", -1);
-            System.out.println(words[0] + " " + node.respond(words));
-        }
+        var host = node.setup(group).withOutbox(machine, credits).start();
+        node.serve(host, new LedgerNode(host.partitioned(group))::respond);
     }
 
     private static Optional<Command> deliver(Published<Ledger.Event> credit) throws IOException {
@@ -92,11 +69,11 @@ public final class LedgerNode {
     }
 
     private Object respond(String[] words) throws InterruptedException {
-        return switch (words[0].replaceAll("\\d", "")) {
+        return switch (words[0]) {
             case "fill" -> fill(Integer.parseInt(words[1]));
             case "transfer" -> startTransfers(Integer.parseInt(words[1]), Long.parseLong(words[2]));
-            case "send" -> submit(new Ledger.Transfer(words[1], words[2], 1));
-            case "note" -> submit(new Ledger.Note(words[1], "text"));
+            case "send" -> submit(new Ledger.Transfer(words[1], words[2], 1)).map(any -> true);
+            case "note" -> submit(new Ledger.Note(words[1], "text")).map(any -> true);
             case "done" -> progress();
             case "halt" -> halt();
             case "totals" -> totals();
@@ -158,18 +135,18 @@ public final class LedgerNode {
     }
 
     /** Counts the transfers since the last halt: done, of unknown outcome, and rejected. */
-    private String halt() throws InterruptedException {
+    private List<Long> halt() throws InterruptedException {
         halting = true;
         halted.acquire(clients);
-        return done.getAndSet(0) + " " + unknown.getAndSet(0) + " " + rejected.getAndSet(0);
+        return List.of(done.getAndSet(0), unknown.getAndSet(0), rejected.getAndSet(0));
     }
 
-    private String totals() {
+    private List<Long> totals() {
         Totals all =
                 ledger.queryAll(new Ledger.Read(""), WITHIN).toCompletableFuture().join().stream()
                         .map(Outcome::orElseThrow)
                         .reduce(Totals.NONE, Totals::plus);
-        return all.cents() + " " + all.sent() + " " + all.received() + " " + all.disordered();
+        return List.of(all.cents(), all.sent(), all.received(), all.disordered());
     }
 
     private static long liveBytes() {

@@ -1,13 +1,8 @@
 package io.ringfence.sample;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
-import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
@@ -15,12 +10,10 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.Migration;
-import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.persistence.Database;
 import io.ringfence.table.StateTable;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -30,16 +23,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
 
 /**
  * An application whose entities keep the number of their last write. It has the table {@code memos}
  * with a history, and a handler that keeps the table {@code copies}.
  */
 public final class MemoNode<S extends MemoNode.Versioned> {
+    /** The system property that selects the second release. */
+    public static final String MIGRATES = "memos.migrates";
+
     private static final Duration WITHIN = Duration.ofMinutes(3);
     private static final int PAGE = 500;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The state of either release. */
     public interface Versioned {
@@ -112,47 +106,31 @@ public final class MemoNode<S extends MemoNode.Versioned> {
         this.memos = memos;
     }
 
-    /**
-     * @param arguments the data directory, the ports for operators and for clients, the number of
-     *     partitions, whether this is the second release, and the URL, user and password of the
-     *     table's database
-     */
+    /** The database of the arguments is that of the tables. */
     public static void main(String[] arguments) throws InterruptedException, IOException {
-        if (Boolean.parseBoolean(arguments[4])) start(new Second(), Second.class, arguments);
-        else start(new First(), First.class, arguments);
+        SampleNode node = SampleNode.of(arguments);
+        if (Boolean.getBoolean(MIGRATES)) start(new Second(), Second.class, node);
+        else start(new First(), First.class, node);
     }
 
     private static <S extends Versioned> void start(
-            Memo<S> kind, Class<? extends Memo<S>> type, String[] arguments)
+            Memo<S> kind, Class<? extends Memo<S>> type, SampleNode node)
             throws InterruptedException, IOException {
+        Database database = node.database().orElseThrow();
         HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl(arguments[5]);
-        pool.setUsername(arguments[6]);
-        pool.setPassword(arguments[7]);
+        pool.setJdbcUrl(database.jdbcUrl());
+        pool.setUsername(database.user());
+        pool.setPassword(database.password());
         pool.setMaximumPoolSize(3);
         pool.setConnectionTimeout(1_000);
         pool.setInitializationFailTimeout(-1);
-        var group =
-                Group.of("memos", kind)
-                        .withPartitions(Integer.parseInt(arguments[3]))
-                        .withVoters("r1", "r2", "r3");
+        var group = node.placed(Group.of("memos", kind));
         StateTable<S> table =
                 StateTable.of("memos", type, pool)
                         .withHistory(Duration.ofDays(1))
                         .withHandler(MemoNode::copy);
-        var host =
-                ReplicaSetup.of(group, Path.of(arguments[0]))
-                        .withOverrides(ConfigFactory.parseString("ringfence.inspector = on"))
-                        .withTable(group, table)
-                        .start();
-        MemoNode<S> node = new MemoNode<>(host.partitioned(group), host.entities(type));
-        HttpServer server =
-                HttpServer.create(
-                        new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[2])), 0);
-        server.setExecutor(Executors.newCachedThreadPool());
-        server.createContext("/", node::handle);
-        server.start();
-        OperatorHttp.start(host, "127.0.0.1", Integer.parseInt(arguments[1]));
+        var host = node.setup(group).withTable(group, table).start();
+        node.serve(host, new MemoNode<>(host.partitioned(group), host.entities(type))::respond);
     }
 
     private static void copy(Connection sql, String key, Optional<? extends Versioned> state)
@@ -169,26 +147,14 @@ public final class MemoNode<S extends MemoNode.Versioned> {
         }
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        String[] path = exchange.getRequestURI().getPath().split("/", -1);
-        Outcome<?> outcome =
-                switch (path[1]) {
-                    case "put" -> write(new Write(path[2], Long.parseLong(path[3]), false));
-                    case "delete" -> write(new Write(path[2], Long.parseLong(path[3]), true));
-                    case "scan" -> scan(path[2]);
-                    case "table" -> table(Integer.parseInt(path[2]));
-                    default -> throw new IllegalArgumentException(path[1]);
-                };
-        boolean done = outcome instanceof Outcome.Done;
-        byte[] body =
-                JSON.writeValueAsBytes(
-                        done
-                                ? outcome.orElseThrow()
-                                : Map.of("outcome", "unknown", "reason", outcome.toString()));
-        try (exchange) {
-            exchange.sendResponseHeaders(done ? 200 : 504, body.length);
-            exchange.getResponseBody().write(body);
-        }
+    private Outcome<?> respond(String[] words) {
+        return switch (words[0]) {
+            case "put" -> write(new Write(words[1], Long.parseLong(words[2]), false));
+            case "delete" -> write(new Write(words[1], Long.parseLong(words[2]), true));
+            case "scan" -> scan(words[1]);
+            case "table" -> table(Integer.parseInt(words[1]));
+            default -> throw new IllegalArgumentException(words[0]);
+        };
     }
 
     private Outcome<Map<String, Number>> write(Write command) {

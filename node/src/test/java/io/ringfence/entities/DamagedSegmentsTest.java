@@ -15,7 +15,6 @@ import io.ringfence.ReplicaStatus;
 import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Consistency;
-import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.protocol.EntryId;
 import java.io.File;

@@ -12,7 +12,6 @@ import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
 import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
-import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.context.GroupContext;
@@ -80,7 +79,6 @@ final class Nodes implements AutoCloseable {
 
     void start() {
         for (String node : scenario.nodeNames()) {
-
             directories.add(root.resolve(node));
             disks.add(root.resolve(node));
             hosts.start(

@@ -53,7 +53,7 @@ class TrialTest {
 
             try (CapturedLog log = new CapturedLog(NodeRuntime.class.getName(), Level.WARN);
                     ReplicaHost<?, ?> trial = service.start()) {
-                assertWorksAlone( trial);
+                assertWorksAlone(trial);
                 assertThat(log.lines()).anyMatch(line -> line.contains("is a trial of a backup"));
             }
             try (ReplicaHost<?, ?> trial =
@@ -97,7 +97,7 @@ class TrialTest {
                 .contains("is the data directory of a real node");
     }
 
-    private void assertWorksAlone( ReplicaHost<?, ?> trial) {
+    private void assertWorksAlone(ReplicaHost<?, ?> trial) {
         trial.whileLeading("payouts", leadership -> calls.add("payouts"));
         assertFilled(trial, shop, 1);
         var orders = trial.entities(Order.class);

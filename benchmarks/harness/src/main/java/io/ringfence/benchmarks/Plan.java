@@ -1,6 +1,5 @@
 package io.ringfence.benchmarks;
 
-import java.util.Locale;
 import io.ringfence.benchmarks.load.CommandTimes;
 import io.ringfence.benchmarks.load.FailoverTimes;
 import io.ringfence.benchmarks.load.Figure;
@@ -13,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 

@@ -1,8 +1,8 @@
 package io.ringfence.benchmarks;
 
-import java.util.Locale;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** The systems that can be measured. Each has its own module and class path. */

@@ -7,14 +7,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringfence.SmallDisk;
 import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Application;
-import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.EntityOperator;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
-import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.SampleCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,41 +22,39 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Three nodes of the service, each on a small disk of its own. Release 0 has no {@link Change}, and
  * each later one has one more.
  */
-final class OrdersCluster extends EntityOperator implements AutoCloseable {
+final class OrdersCluster extends SampleCluster implements AutoCloseable {
     static final List<String> NODES = List.of("r1", "r2", "r3");
 
     private static final int DISK_MEBIBYTES = 640;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final TestCluster cluster;
     private final Login database;
     private final List<Change> changes;
     private final List<Path> classes = new ArrayList<>();
-    private final Map<String, Integer> ports = new HashMap<>();
+
     private final Map<String, SmallDisk> disks = new HashMap<>();
     private final Map<String, Integer> releases = new ConcurrentHashMap<>();
 
     OrdersCluster(TestCluster cluster, Login database, List<Change> changes, int partitions)
             throws IOException {
         super(cluster, "shop", partitions);
-        this.cluster = cluster;
+
         this.database = database;
         this.changes = changes;
         for (int release = 0; release <= changes.size(); release++) {
             String name = cluster.directory().getFileName() + "-" + release;
             classes.add(Change.compile(name, changes.subList(0, release)));
         }
-        for (String node : NODES) {
-            ports.put(node, Ports.free());
-            mount(node);
-        }
+        NODES.forEach(this::mount);
     }
 
     /** The logs are short, so that most steps meet snapshots, segments and their transfers. */
@@ -134,19 +129,13 @@ final class OrdersCluster extends EntityOperator implements AutoCloseable {
     }
 
     private List<String> words(Node node) {
-        return List.of(
-                "orders.Main",
-                node.dataDirectory().toString(),
-                String.valueOf(node.httpPort()),
-                String.valueOf(ports.get(node.replica())),
-                String.valueOf(partitions()),
-                database.url(),
-                database.user(),
-                database.password());
+        List<Object> arguments = arguments(node, node.dataDirectory(), Optional.of(database));
+        return Stream.concat(Stream.of("orders.Main"), arguments.stream().map(String::valueOf))
+                .toList();
     }
 
     Answer<JsonNode> submit(String node, Command command) {
-        return NodeClient.at(ports.get(node), ClientAccess.of(List.of()))
+        return control(cluster.node(node))
                 .raw("POST", "/" + command.type(), command.fields().toString().getBytes(UTF_8));
     }
 

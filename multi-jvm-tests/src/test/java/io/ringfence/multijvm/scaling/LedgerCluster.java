@@ -10,54 +10,55 @@ import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SampleCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Workers;
 import io.ringfence.sample.LedgerNode;
+import io.ringfence.sample.SampleNode;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Nodes of {@link LedgerNode}, and what an operator does with them. */
-final class LedgerCluster implements AutoCloseable {
-    private static final Duration COMMAND = Duration.ofMinutes(8);
+final class LedgerCluster extends SampleCluster implements AutoCloseable {
+
     private static final String STORED =
             "SELECT persistence_id FROM event_journal UNION SELECT persistence_id FROM snapshot"
                     + " UNION SELECT persistence_id FROM ringfence_chunk";
 
-    final TestCluster cluster;
     private final List<String> initial;
-    private final int partitions;
+
     private final Application application;
-    private int commands;
 
     /** Requests go to the first of the nodes, so it has to run. */
     LedgerCluster(String name, int partitions, String... nodes) {
-        this.initial = List.of(nodes);
-        this.partitions = partitions;
-        this.cluster =
+        super(
                 TestCluster.prepare(
                         new ClusterPlan(
-                                name, initial, List.of(), "default", List.of(), List.of(), false,
-                                Map.of()));
+                                        name,
+                                        List.of(nodes),
+                                        List.of(),
+                                        "default",
+                                        List.of(),
+                                        List.of(),
+                                        false,
+                                        Map.of())
+                                .withJvm("-D" + SampleNode.VOTERS + "=" + String.join(",", nodes))),
+                "ledger",
+                partitions);
+        this.initial = List.of(nodes);
         Application own =
                 Application.of(
                         LedgerNode.class,
-                        node ->
-                                List.of(
-                                        node.dataDirectory(),
-                                        node.httpPort(),
-                                        partitions,
-                                        String.join(",", initial)));
+                        node -> arguments(node, node.dataDirectory(), Optional.empty()));
         Path ledger =
                 Path.of(
                         URI.create(
@@ -74,10 +75,6 @@ final class LedgerCluster implements AutoCloseable {
     Application release(Path jar, Path ledger) {
         return new Application(
                 jar, List.of(application.classes().get(0), ledger), application.words());
-    }
-
-    Node first() {
-        return cluster.node(initial.get(0));
     }
 
     void startAll() {
@@ -105,53 +102,12 @@ final class LedgerCluster implements AutoCloseable {
         cluster.forget(node);
     }
 
-    /** Starts a command against the first node. */
-    NodeProcess launch(String... words) {
-        return local(
-                Stream.concat(
-                                Stream.of(words),
-                                Stream.of("--url", "http://127.0.0.1:" + first().httpPort()))
-                        .toList());
-    }
-
-    private NodeProcess local(List<String> words) {
-        return NodeProcess.start(words, cluster.directory(), words.get(0) + "-" + ++commands);
-    }
-
-    List<String> run(String... words) {
-        return succeeded(launch(words));
-    }
-
-    static List<String> succeeded(NodeProcess command) {
-        int code = command.exitCode(COMMAND);
-        assertThat(code).as("%s %s", command.output(), command.errorOutput()).isZero();
-        return command.output();
-    }
-
-    static String failure(NodeProcess command) {
-        assertThat(command.exitCode(COMMAND)).isOne();
-        return String.join("\n", command.errorOutput());
-    }
-
-    NodeProcess restore(Path backup, String node) {
-        return local(
-                List.of(
-                        "restore",
-                        backup.toString(),
-                        "--replica",
-                        node,
-                        "--voters",
-                        String.join(",", initial),
-                        "--data-dir",
-                        cluster.node(node).dataDirectory().toString()));
-    }
-
     static List<JsonNode> items(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false).toList();
     }
 
     JsonNode placement() {
-        return first().get("/v1/partitions");
+        return gateway().get("/v1/partitions");
     }
 
     /** The rows with a move. */
@@ -174,8 +130,8 @@ final class LedgerCluster implements AutoCloseable {
                         .toList();
         return now.path("health").path("state").asText().equals("healthy")
                 && hosts.size() == count
-                && isEven(hosts, "replicas", Math.min(3, initial.size()) * partitions)
-                && isEven(hosts, "leaders", partitions);
+                && isEven(hosts, "replicas", Math.min(3, initial.size()) * partitions())
+                && isEven(hosts, "leaders", partitions());
     }
 
     private static boolean isEven(List<JsonNode> hosts, String field, int total) {
@@ -199,12 +155,12 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     long liveMebibytes(String node) {
-        return Long.parseLong(cluster.node(node).process().ask("heap")) >> 20;
+        return ask(cluster.node(node), "heap").asLong() >> 20;
     }
 
     /** Waits for further transfers, and returns how many were done. */
     long awaitTransfers() {
-        LongSupplier done = () -> Long.parseLong(first().process().ask("done"));
+        LongSupplier done = () -> ask(gateway(), "done").asLong();
         long before = done.getAsLong();
         cluster.await("transfers are done", () -> done.getAsLong() >= before + 25);
         return done.getAsLong();
@@ -212,7 +168,7 @@ final class LedgerCluster implements AutoCloseable {
 
     /** Stops the clients, and checks that each of their transfers has arrived once. */
     void haltAndCheck() {
-        long[] outcomes = numbers(first(), "halt");
+        long[] outcomes = numbers(gateway(), "halt");
         Totals totals = awaitExact();
         assertThat(totals.sent()).isBetween(outcomes[0], outcomes[0] + outcomes[1]);
         Report.line(
@@ -239,14 +195,12 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     private Totals totals() {
-        long[] all = numbers(first(), "totals");
+        long[] all = numbers(gateway(), "totals");
         return new Totals(all[0], all[1], all[2], all[3]);
     }
 
-    static long[] numbers(Node node, String topic) {
-        return Stream.of(node.process().ask(topic).split(" ", -1))
-                .mapToLong(Long::parseLong)
-                .toArray();
+    long[] numbers(Node node, String verb) {
+        return items(ask(node, verb)).stream().mapToLong(JsonNode::asLong).toArray();
     }
 
     @Override

@@ -112,10 +112,10 @@ class PartitionedReleasesIT {
     private void retryDeadLetters(List<String> givenUp) {
         awaitDeadLetters(parked);
         assertThat(attempts()).isEqualTo(givenUp);
-        cluster.nodes().forEach(node -> node.process().ask("repair"));
+        cluster.nodes().forEach(node -> ledger.ask(node, "repair"));
         for (String outbox : List.of(PARKED, Ledger.CREDITS)) {
             request(
-                    ledger.first(),
+                    ledger.gateway(),
                     "POST",
                     "/v1/outboxes/" + outbox + "/dead-letters/retry?all=true");
         }
@@ -158,7 +158,7 @@ class PartitionedReleasesIT {
 
     /** While two nodes are down, messages wait, and pass from an earlier leader to a later one. */
     private void upgradeRingfence(Application first) {
-        assertThat(ledger.first().process().ask("note", accounts.get(0))).startsWith("Done");
+        ledger.ask(ledger.gateway(), "note", accounts.get(0));
         replace("r1", first);
         List<Integer> unserved = partitionsOn("r3", "r4");
         assertThat(unserved).isNotEmpty();
@@ -243,7 +243,7 @@ class PartitionedReleasesIT {
     }
 
     private void startTransfers(Node node) {
-        if (transferring.add(node)) node.process().ask("transfer", 1, PAUSE_MILLIS);
+        if (transferring.add(node)) ledger.ask(node, "transfer", 1, PAUSE_MILLIS);
     }
 
     private void awaitTransfers() {
@@ -254,19 +254,19 @@ class PartitionedReleasesIT {
                         cluster.await(node.replica() + " transfers", () -> done(node) >= count));
     }
 
-    private static long done(Node node) {
-        return LedgerCluster.numbers(node, "done")[0];
+    private long done(Node node) {
+        return ledger.ask(node, "done").asLong();
     }
 
     private void haltTransfers(Node node) {
         transferring.remove(node);
-        long[] outcomes = LedgerCluster.numbers(node, "halt");
+        long[] outcomes = ledger.numbers(node, "halt");
         assertThat(outcomes).as("done, unknown and rejected at " + node.replica()).endsWith(0, 0);
         transfers += outcomes[0];
     }
 
     private void send(String from, String to) {
-        assertThat(ledger.first().process().ask("send", from, to)).startsWith("Done");
+        ledger.ask(ledger.gateway(), "send", from, to);
         transfers++;
     }
 
@@ -320,7 +320,7 @@ class PartitionedReleasesIT {
     }
 
     private JsonNode get(String route) {
-        return request(ledger.first(), "GET", route);
+        return request(ledger.gateway(), "GET", route);
     }
 
     private static JsonNode request(Node node, String method, String route) {

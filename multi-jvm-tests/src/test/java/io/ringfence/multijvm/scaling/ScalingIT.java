@@ -1,12 +1,13 @@
 package io.ringfence.multijvm.scaling;
 
-import static io.ringfence.multijvm.scaling.LedgerCluster.failure;
-import static io.ringfence.multijvm.scaling.LedgerCluster.succeeded;
+import static io.ringfence.multijvm.harness.SampleCluster.failure;
+import static io.ringfence.multijvm.harness.SampleCluster.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SampleCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +39,8 @@ class ScalingIT {
     void aNodeTakesThePlaceOfAnotherAndABackupRestoresToOneNode() throws IOException {
         ledger = new LedgerCluster("scaling-small", 4, "r1", "r2", "r3");
         ledger.startAll();
-        ledger.first().process().ask("fill", 8);
-        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
+        ledger.ask(ledger.gateway(), "fill", 8);
+        ledger.ask(ledger.gateway(), "transfer", CLIENTS, PAUSE_MILLIS);
 
         ledger.add("r4");
         disturbUntil(() -> ledger.isEven(4), 1);
@@ -55,8 +56,8 @@ class ScalingIT {
     void threeNodesGrowToSixAndShrinkToFour() {
         ledger = new LedgerCluster("scaling", 12, "r1", "r2", "r3");
         ledger.startAll();
-        ledger.first().process().ask("fill", 48);
-        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
+        ledger.ask(ledger.gateway(), "fill", 48);
+        ledger.ask(ledger.gateway(), "transfer", CLIENTS, PAUSE_MILLIS);
         long before = ledger.liveMebibytes("r1");
 
         List.of("r4", "r5", "r6").forEach(ledger::add);
@@ -74,7 +75,7 @@ class ScalingIT {
         ledger.cluster.nodes().forEach(node -> ledger.awaitRowsFreed(node.replica()));
         ledger.cluster.await(
                 "the table has three voters again",
-                () -> ledger.first().get("/v1/members").path("voters").size() == 3);
+                () -> ledger.gateway().get("/v1/members").path("voters").size() == 3);
         assertThat(faults).isGreaterThanOrEqualTo(4);
     }
 
@@ -83,7 +84,7 @@ class ScalingIT {
     void aBackupOfSixNodesRestoresToFour() throws IOException {
         ledger = new LedgerCluster("scaling-backup", 12, "r1", "r2", "r3", "r4", "r5", "r6");
         ledger.startAll();
-        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
+        ledger.ask(ledger.gateway(), "transfer", CLIENTS, PAUSE_MILLIS);
 
         restoreTo(backUp(), 12, "n1", "n2", "n3", "n4");
     }
@@ -133,9 +134,9 @@ class ScalingIT {
         List<JsonNode> involved = List.of(move.path("to"), move.path("from"), row.path("leader"));
         String named = involved.get(faults % involved.size()).asText();
         boolean spared =
-                named.equals(ledger.first().replica()) || ledger.cluster.node(named) == null;
+                named.equals(ledger.gateway().replica()) || ledger.cluster.node(named) == null;
         String victim = spared ? move.path("to").asText() : named;
-        if (victim.equals(ledger.first().replica())) return;
+        if (victim.equals(ledger.gateway().replica())) return;
         boolean kills = faults++ % 2 == 0;
         Report.line(
                 "%s %s while %s moves: %s",
@@ -178,14 +179,14 @@ class ScalingIT {
         Stream.of(nodes)
                 .map(node -> ledger.restore(backups.resolve("later"), node))
                 .toList()
-                .forEach(LedgerCluster::succeeded);
+                .forEach(SampleCluster::succeeded);
         ledger.startAll();
         long restored = ledger.awaitExact().sent();
         assertThat(restored).isGreaterThanOrEqualTo(transfers);
 
-        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
+        ledger.ask(ledger.gateway(), "transfer", CLIENTS, PAUSE_MILLIS);
         ledger.awaitTransfers();
-        ledger.first().process().ask("halt");
+        ledger.ask(ledger.gateway(), "halt");
         assertThat(ledger.awaitExact().sent()).isGreaterThan(restored);
     }
 }

@@ -12,9 +12,9 @@ import io.ringfence.multijvm.harness.Metrics;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
-import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SampleCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.history.Call;
 import io.ringfence.multijvm.harness.history.Checker;
@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,15 +47,12 @@ import java.util.stream.Stream;
  * Three nodes of {@link CounterEntities}, and their clients. A request may fail only if its node is
  * killed. The nodes take snapshots only on demand, and keep almost no log behind them.
  */
-final class CounterCluster implements AutoCloseable {
+final class CounterCluster extends SampleCluster implements AutoCloseable {
     private static final String PARTITION = "counters-0";
     private static final Path WRONG = Path.of("target", "histories", "SegmentsIT.txt");
 
-    final TestCluster cluster;
-
     private final int count;
-    private final Map<String, Integer> ports =
-            Map.of("r1", Ports.free(), "r2", Ports.free(), "r3", Ports.free());
+
     private final Map<Node, Login> external = new HashMap<>();
     private final Recorder recorder = new Recorder();
     private final Workers load = new Workers();
@@ -67,8 +65,7 @@ final class CounterCluster implements AutoCloseable {
     private int timers;
 
     CounterCluster(String name, int count) {
-        this.count = count;
-        this.cluster =
+        super(
                 TestCluster.prepare(
                         ClusterPlan.three(name)
                                 .patient()
@@ -79,16 +76,16 @@ final class CounterCluster implements AutoCloseable {
                                         "-Dringfence.snapshots.tail-entries=2",
                                         "-Dringfence.snapshots.tail-size=1",
                                         "-Dringfence.snapshots.held-size=0",
-                                        "-Dsun.net.httpserver.nodelay=true",
-                                        NodeProcess.databaseTemplate()));
+                                        NodeProcess.databaseTemplate())),
+                "counters",
+                1);
+        this.count = count;
     }
 
     /** Starts the node on that build of Ringfence. */
     void start(Node node, Path jar, String... options) {
         List<Object> arguments =
-                new ArrayList<>(List.of(data(node), node.httpPort(), ports.get(node.replica())));
-        Login login = external.get(node);
-        if (login != null) arguments.addAll(List.of(login.url(), login.user(), login.password()));
+                arguments(node, data(node), Optional.ofNullable(external.get(node)));
         cluster.start(
                 node.replica(),
                 Application.of(CounterEntities.class, any -> arguments).withJar(jar),
@@ -129,36 +126,23 @@ final class CounterCluster implements AutoCloseable {
 
     /** Takes a backup with the command of that build, and restores it on all nodes with today's. */
     void backUpAndRestore(Path jar, String name) {
-        String backup = cluster.directory().resolve(name).toString();
-        run(jar, name, "backup", backup, "--url=http://127.0.0.1:" + leader().httpPort());
-        cluster.killAll();
-        for (Node node : cluster.nodes()) {
-            cluster.killDatabase(node.replica());
-            TestCluster.delete(node.dataDirectory());
-            run(
-                    NodeProcess.jar(),
-                    name + "-" + node.replica(),
-                    "restore",
-                    backup,
-                    "--replica=" + node.replica(),
-                    "--voters=r1,r2,r3",
-                    "--data-dir=" + node.dataDirectory());
-        }
-    }
-
-    private void run(Path jar, String log, String... words) {
-        NodeProcess command =
+        Path backup = cluster.directory().resolve(name);
+        List<String> words =
+                List.of(
+                        "backup",
+                        backup.toString(),
+                        "--url=http://127.0.0.1:" + leader().httpPort());
+        succeeded(
                 NodeProcess.start(
-                        List.of("-jar", jar.toString()), List.of(words), cluster.directory(), log);
-        int code = command.exitCode(TestCluster.FORMING);
-        assertThat(code).as("%s %s", command.output(), command.errorOutput()).isZero();
+                        List.of("-jar", jar.toString()), words, cluster.directory(), name));
+        restoreAll(backup);
     }
 
     /** Creates all counters. */
     void fill() {
         // Each request has a timeout.
         for (int first = 0; first < count; first += 50_000) {
-            post(leader(), "/fill/" + first + "/" + Math.min(count, first + 50_000)).done();
+            request(leader(), "fill", first, Math.min(count, first + 50_000)).done();
         }
     }
 
@@ -166,16 +150,17 @@ final class CounterCluster implements AutoCloseable {
     void setTimers() {
         int first = timers;
         timers += Math.max(100, count / 100);
-        post(leader(), "/set-timers/" + first + "/" + timers).done();
+        request(leader(), "set-timers", first, timers).done();
     }
 
     /** The clients read all counters, and write to that many of the first. */
     void startLoad(int written) {
-        load.start(4, Duration.ofMillis(40), (worker, number) -> request(worker, number, written));
+        load.start(
+                4, Duration.ofMillis(40), (worker, number) -> requestAny(worker, number, written));
     }
 
     /** Half of the requests compete for three counters. The others mostly need the disk. */
-    private void request(int worker, int number, int written) {
+    private void requestAny(int worker, int number, int written) {
         SplittableRandom random = new SplittableRandom((long) number << 16 | worker);
         boolean adds = random.nextInt(3) > 0;
         int spread = adds ? written : count;
@@ -189,7 +174,7 @@ final class CounterCluster implements AutoCloseable {
                     "c" + worker,
                     String.valueOf(key),
                     adds ? new Call.Add(1) : new Call.Read(),
-                    () -> post(node, (adds ? "/add/" : "/read/") + key).map(CounterCluster::total));
+                    () -> request(node, adds ? "add" : "read", key).map(CounterCluster::total));
         } finally {
             requests.readLock().unlock();
         }
@@ -266,13 +251,13 @@ final class CounterCluster implements AutoCloseable {
         Node leader = leader();
         cluster.await(
                 "all timers have fired",
-                () -> !numbers(post(leader, "/fired/0/" + timers).done()).contains(0L));
+                () -> !numbers(request(leader, "fired", 0, timers).done()).contains(0L));
         snapshotEqualSegments();
-        List<Long> fired = numbers(post(leader, "/fired/0/" + count).done());
+        List<Long> fired = numbers(request(leader, "fired", 0, count).done());
         assertThat(IntStream.range(0, count).filter(n -> fired.get(n) != (n < timers ? 1 : 0)))
                 .as("counters whose timer has not fired once")
                 .isEmpty();
-        Answer<JsonNode> totals = post(leader, "/totals/0/" + count);
+        Answer<JsonNode> totals = request(leader, "totals", 0, count);
         assertThat(IntStream.range(0, count).filter(n -> totals.done().get(n).longValue() != 0))
                 .allMatch(requested::contains);
         for (int key : requested) {
@@ -295,12 +280,6 @@ final class CounterCluster implements AutoCloseable {
 
     private static Result total(JsonNode number) {
         return new Result.Total(number.longValue());
-    }
-
-    private Answer<JsonNode> post(Node node, String path) {
-        return NodeClient.at(ports.get(node.replica()), node.client().access())
-                .within(TestCluster.FORMING)
-                .raw("POST", path, new byte[0]);
     }
 
     Node leader() {

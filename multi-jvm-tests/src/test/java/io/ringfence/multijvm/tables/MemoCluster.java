@@ -4,17 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
-import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.EntityOperator;
 import io.ringfence.multijvm.harness.Login;
-import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.NodeClient;
-import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.SampleCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.sample.MemoNode;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -25,18 +21,16 @@ import java.util.stream.Stream;
  * Three nodes of {@link MemoNode}. Their logs are compacted only on request, so a test knows when a
  * history may have a gap.
  */
-final class MemoCluster extends EntityOperator {
+final class MemoCluster extends SampleCluster {
     static final List<String> NODES = List.of("r1", "r2", "r3");
 
-    private final TestCluster cluster;
     private final Login database;
-    private final Map<String, Integer> ports =
-            Map.of("r1", Ports.free(), "r2", Ports.free(), "r3", Ports.free());
+
     private boolean migrates;
 
     MemoCluster(TestCluster cluster, Login database, int partitions) {
         super(cluster, "memos", partitions);
-        this.cluster = cluster;
+
         this.database = database;
     }
 
@@ -46,8 +40,7 @@ final class MemoCluster extends EntityOperator {
                 .withJvm(
                         "-Dringfence.downing.replica-margin=1h",
                         "-Dringfence.snapshots.every-entries=0",
-                        "-Dringfence.snapshots.tail-size=1KiB",
-                        "-Dsun.net.httpserver.nodelay=true");
+                        "-Dringfence.snapshots.tail-size=1KiB");
     }
 
     void startAll() {
@@ -56,19 +49,12 @@ final class MemoCluster extends EntityOperator {
     }
 
     void start(String replica) {
-        cluster.start(replica, Application.of(MemoNode.class, this::arguments));
-    }
-
-    private List<Object> arguments(Node node) {
-        return List.of(
-                node.dataDirectory(),
-                node.httpPort(),
-                ports.get(node.replica()),
-                partitions(),
-                migrates,
-                database.url(),
-                database.user(),
-                database.password());
+        cluster.start(
+                replica,
+                Application.of(
+                        MemoNode.class,
+                        node -> arguments(node, node.dataDirectory(), Optional.of(database))),
+                "-D" + MemoNode.MIGRATES + "=" + migrates);
     }
 
     /** Later starts run the second release. */
@@ -77,10 +63,8 @@ final class MemoCluster extends EntityOperator {
     }
 
     /** No fault hits the gateway, so each write has a known outcome. */
-    Answer<JsonNode> request(String path) {
-        return NodeClient.at(ports.get(gateway().replica()), ClientAccess.of(List.of()))
-                .within(TestCluster.FORMING)
-                .raw("POST", path, new byte[0]);
+    Answer<JsonNode> viaGateway(Object... words) {
+        return request(gateway(), words);
     }
 
     /** The version of each entity. */
@@ -88,7 +72,7 @@ final class MemoCluster extends EntityOperator {
         SortedMap<String, Long> all = new TreeMap<>();
         while (true) {
             String after = all.isEmpty() ? "" : all.lastKey();
-            JsonNode page = request("/scan/" + after).done();
+            JsonNode page = viaGateway("scan", after).done();
             if (page.isEmpty()) return all;
             page.properties().forEach(each -> all.put(each.getKey(), each.getValue().asLong()));
         }
@@ -97,7 +81,7 @@ final class MemoCluster extends EntityOperator {
     /** What each partition's leader says of the table. */
     List<String> statuses() {
         return IntStream.range(0, partitions())
-                .mapToObj(p -> request("/table/" + p))
+                .mapToObj(p -> viaGateway("table", p))
                 .map(answer -> answer.isDone() ? answer.done().path(0).asText() : answer + "")
                 .toList();
     }

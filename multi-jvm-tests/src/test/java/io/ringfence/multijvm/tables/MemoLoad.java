@@ -65,8 +65,7 @@ final class MemoLoad implements AutoCloseable {
 
     void write(String key, boolean deletes) {
         long number = numbers.incrementAndGet();
-        JsonNode reply =
-                nodes.request((deletes ? "/delete/" : "/put/") + key + "/" + number).done();
+        JsonNode reply = nodes.viaGateway(deletes ? "delete" : "put", key, number).done();
         Long before = deletes ? versions.remove(key) : versions.put(key, number);
         writes.add(
                 new Write(

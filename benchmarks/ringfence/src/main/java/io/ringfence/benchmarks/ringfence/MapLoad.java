@@ -7,7 +7,6 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Partitioned;
-import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.benchmarks.load.ClosedLoop;
 import io.ringfence.benchmarks.ringfence.EventMap.Command;
