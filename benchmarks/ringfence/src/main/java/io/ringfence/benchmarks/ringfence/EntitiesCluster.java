@@ -225,8 +225,8 @@ final class EntitiesCluster implements AutoCloseable {
 
     /** The seconds until the node votes, and has applied what was written until then. */
     private double rejoin(int node, int leader) throws IOException, InterruptedException {
-        long startNanos = System.nanoTime();
         long missed = replica(leader).applied();
+        long startNanos = System.nanoTime();
         cluster.start(node, "-D" + Host.METRICS_PROPERTY + "=true");
         await(node, replica -> replica.votes() && replica.applied() >= missed);
         long applied = replica(leader).applied();

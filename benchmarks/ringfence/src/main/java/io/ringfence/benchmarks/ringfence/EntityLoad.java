@@ -8,7 +8,6 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.Internals;
 import io.ringfence.benchmarks.load.RandomValues;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.protocol.EntryId;
@@ -54,6 +53,7 @@ final class EntityLoad implements Host.Requests {
     private final HostedPartitions<?, ?> partitions;
     private final EntityClient<Value.State, EventMap.Put, EventMap.Reply> values;
     private final EntityClient<Alarm.State, Alarm.Wind, Void> alarms;
+    private final String node;
     private final String url;
     private final LongAdder done = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -67,7 +67,8 @@ final class EntityLoad implements Host.Requests {
     private Thread writer;
     private volatile boolean writing;
 
-    EntityLoad(Group<?, ?, ?> group, ReplicaHost<?, ?> host, String url) {
+    EntityLoad(Group<?, ?, ?> group, ReplicaHost<?, ?> host, String node, String url) {
+        this.node = node;
         this.url = url;
         this.host = host;
         this.partitions = host.partitioned(group);
@@ -116,10 +117,9 @@ final class EntityLoad implements Host.Requests {
     }
 
     private Optional<ReplicaStatus> status() {
-        return Internals.of(partitions)
-                .current()
-                .flatMap(all -> all.replica(0))
-                .map(handle -> handle.status().toCompletableFuture().join());
+        return partitions.cluster().toCompletableFuture().join().get(0).replicas().stream()
+                .filter(each -> each.replica().equals(node) && each.reachable())
+                .findFirst();
     }
 
     /**

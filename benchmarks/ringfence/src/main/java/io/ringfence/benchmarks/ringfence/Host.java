@@ -5,6 +5,7 @@ import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.ReplicaStatus;
 import io.ringfence.benchmarks.load.Site;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
@@ -19,7 +20,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One node of a {@link HostCluster}. It responds to each line of its input with figures. */
+/**
+ * One node of a {@link HostCluster}. It responds to each line of its input with figures. It also
+ * runs on the jar of a baseline, so it uses only the public API.
+ */
 public final class Host {
     static final String RESULT = "measured ";
     static final String METRICS_PROPERTY = "benchmarks.metrics";
@@ -80,7 +84,7 @@ public final class Host {
         HttpListening listening = HttpListening.at(Site.HOST, 0).withToken(Token.of(TOKEN));
         try (var host = setup(group, arguments).start();
                 var http = OperatorHttp.start(host, listening)) {
-            serve(host, group, new EntityLoad(group, host, http.urlAt(Site.HOST)));
+            serve(host, group, new EntityLoad(group, host, arguments[0], http.urlAt(Site.HOST)));
         }
     }
 
@@ -121,9 +125,8 @@ public final class Host {
             return String.join(
                     " ", Collections.nCopies(MapLoad.PARTITIONS, status.leader().orElse("-")));
         }
-        var current = host.partitioned(group).current();
-        return IntStream.range(0, group.partitions())
-                .mapToObj(p -> current.flatMap(all -> all.view().leader(p)).orElse("-"))
+        return host.partitioned(group).cluster().toCompletableFuture().join().stream()
+                .map(partition -> partition.leader().map(ReplicaStatus::replica).orElse("-"))
                 .collect(Collectors.joining(" "));
     }
 }
