@@ -13,11 +13,12 @@ import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.app.internal.PortProbe;
-import io.ringfence.http.HttpListening;
-import io.ringfence.http.NodeMetrics;
-import io.ringfence.http.OperatorHttp;
-import io.ringfence.http.Peers;
-import io.ringfence.http.tls.PeerIdentity;
+import io.ringfence.http.internal.HostServer;
+import io.ringfence.http.internal.server.HttpServer;
+import io.ringfence.http.internal.server.Listening;
+import io.ringfence.http.internal.server.NodeMetrics;
+import io.ringfence.http.internal.server.Peers;
+import io.ringfence.http.internal.tls.PeerIdentity;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.context.ServingText;
 import io.ringfence.internal.runtime.HostPort;
@@ -37,7 +38,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node in the foreground: a {@link ReplicaHost} with {@link OperatorHttp}. */
+/** A node in the foreground: a {@link ReplicaHost} with an HTTP server. */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
@@ -60,14 +61,14 @@ public final class Node {
      *
      * @return the process's exit code
      * @throws StartupException when the node cannot start, with a message for the operator
-     * @throws io.ringfence.http.tls.TlsException when a certificate or key is unusable
-     * @throws io.ringfence.http.HttpException when the HTTP server cannot start
+     * @throws io.ringfence.http.internal.pem.TlsException when a certificate or key is unusable
+     * @throws io.ringfence.http.internal.server.HttpException when the HTTP server cannot start
      */
     public int run() throws InterruptedException {
         Config overrides = settings.overrides(settings.seeds(), settings.cluster().toString());
         try (metrics) {
             PeerIdentity.check(RingfenceConfig.load(overrides));
-            HttpListening listening = listening();
+            Listening listening = listening();
             ReplicaSetup<SuiteCommand, SuiteReply> setup =
                     ReplicaSetup.of(settings.group(expiry.machine()), settings.dataDirectory())
                             .withOverrides(overrides)
@@ -80,12 +81,12 @@ public final class Node {
     /** Adds HTTP, cluster discovery and the expiry of keys to the host. */
     private final class Server implements NodeProgram {
         private final ReplicaHost<SuiteCommand, SuiteReply> host;
-        private final HttpListening listening;
-        private Optional<OperatorHttp> http = Optional.empty();
+        private final Listening listening;
+        private Optional<HttpServer> http = Optional.empty();
         private volatile Optional<Bootstrap> bootstrap = Optional.empty();
         private volatile Peers peers = () -> CompletableFuture.completedFuture(Optional.empty());
 
-        Server(ReplicaHost<SuiteCommand, SuiteReply> host, HttpListening listening) {
+        Server(ReplicaHost<SuiteCommand, SuiteReply> host, Listening listening) {
             this.host = host;
             this.listening = listening;
         }
@@ -99,7 +100,7 @@ public final class Node {
                 awaitFree(listening.host(), listening.port());
             }
             Optional<Peers> latest = Optional.of(() -> peers.seedNodes());
-            http = Optional.of(OperatorHttp.start(host, listening, config, metrics, latest));
+            http = Optional.of(HostServer.start(host, listening, config, metrics, latest).server());
             if (host.isTrial()) return;
             String url = http.get().urlAt(listening.host());
             LOG.info(
@@ -112,7 +113,7 @@ public final class Node {
 
         @Override
         public Config settings(List<HostPort> seeds, String own) {
-            Config status = StatusSettings.of(settings, http.orElseThrow().port());
+            Config status = StatusSettings.of(settings, http.orElseThrow().address().getPort());
             return RingfenceConfig.load(status.withFallback(settings.overrides(seeds, own)));
         }
 
@@ -138,7 +139,7 @@ public final class Node {
 
         @Override
         public void close() {
-            http.ifPresent(OperatorHttp::close);
+            http.ifPresent(HttpServer::close);
         }
     }
 
@@ -166,10 +167,10 @@ public final class Node {
                 });
     }
 
-    private HttpListening listening() {
+    private Listening listening() {
         Protection protection = settings.protection();
         Duration reload = config.getDuration("ringfence.http.tls-reload");
-        return new HttpListening(
+        return new Listening(
                 settings.http().host(),
                 settings.http().port(),
                 protection.token(),

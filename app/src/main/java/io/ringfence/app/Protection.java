@@ -3,7 +3,7 @@ package io.ringfence.app;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.internal.tls.ArteryTls;
-import io.ringfence.http.Token;
+import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.http.tls.PemFiles;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param clientAuthority the CA of the certificates that HTTP clients must present
  */
 public record Protection(
-        Optional<Token> token,
+        Optional<Tokens> token,
         Optional<PemFiles> own,
         Optional<Path> authority,
         Optional<Path> clientAuthority) {

@@ -16,11 +16,11 @@ import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.TestPorts;
 import io.ringfence.app.NodeSettings.HttpAddress;
-import io.ringfence.http.HttpListening;
-import io.ringfence.http.HttpServer;
-import io.ringfence.http.LiveGroup;
-import io.ringfence.http.NodeMetrics;
-import io.ringfence.http.Token;
+import io.ringfence.http.SwitchedGroup;
+import io.ringfence.http.internal.server.HttpServer;
+import io.ringfence.http.internal.server.Listening;
+import io.ringfence.http.internal.server.NodeMetrics;
+import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.http.tls.Authority;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes in this JVM that discover one another through their contact points. */
 @Tag("ci")
-@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 class BootstrapTest {
     private static final String HERE = "127.0.0.1";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -77,14 +76,13 @@ class BootstrapTest {
             NodeSettings settings,
             ActorSystem<Void> system,
             Bootstrap bootstrap,
-            LiveGroup live,
+            SwitchedGroup live,
             HttpServer http,
             NodeMetrics metrics)
             implements AutoCloseable {
         private void begin() {
-            live.joins(
-                    Ringfence.get(system).init(settings.group()),
-                    Optional.of(bootstrap.startDiscovery()));
+            live.joins(Ringfence.get(system).init(settings.group()));
+            live.discovers(bootstrap.startDiscovery());
         }
 
         private List<Member> members() {
@@ -143,10 +141,10 @@ class BootstrapTest {
         Config config =
                 RingfenceConfig.load(
                         settings.overrides(settings.seeds(), settings.cluster().toString()));
-        LiveGroup live = LiveGroup.down("the node is starting");
+        SwitchedGroup live = new SwitchedGroup("the node is starting");
         NodeMetrics metrics = NodeMetrics.start();
-        HttpListening listening = listening(settings.http().port());
-        HttpServer http = HttpServer.start(config, listening, live, metrics);
+        Listening listening = listening(settings.http().port());
+        HttpServer http = live.listen(config, listening, metrics);
         ActorSystem<Void> system =
                 ActorSystem.create(Behaviors.empty(), NodeSettings.SYSTEM, config);
         Bootstrap bootstrap = Bootstrap.of(system, settings).orElseThrow();
@@ -155,12 +153,10 @@ class BootstrapTest {
         return node;
     }
 
-    private HttpListening listening(int port) {
-        HttpListening plain = HttpListening.at(HERE, port);
-        if (protection.own().isEmpty()) return plain;
-        PemFiles own = protection.own().get();
-        return plain.withToken(protection.token().orElseThrow())
-                .withTls(ServerTls.read(own, protection.clientAuthority(), TIMEOUT));
+    private Listening listening(int port) {
+        Optional<ServerTls> tls =
+                protection.own().map(own -> ServerTls.read(own, protection.clientAuthority(), TIMEOUT));
+        return new Listening(HERE, port, protection.token(), tls);
     }
 
     /** Waits until the running nodes, and no others, form one cluster. */
@@ -237,7 +233,7 @@ class BootstrapTest {
         Authority authority = Authority.in(directory, "ours");
         protection =
                 new Protection(
-                        Optional.of(Token.of("s3cret.token")),
+                        Optional.of(Tokens.of("s3cret.token")),
                         Optional.of(authority.issue("node")),
                         Optional.of(authority.certificate()),
                         Optional.of(authority.certificate()));

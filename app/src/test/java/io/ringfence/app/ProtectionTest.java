@@ -2,18 +2,18 @@ package io.ringfence.app;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.http.Token;
+import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.http.tls.PemFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ProtectionTest {
-    private static final Optional<Token> TOKEN = Optional.of(Token.of("s3cret"));
+    private static final Optional<Tokens> TOKEN = Optional.of(Tokens.of("s3cret"));
     private static final Optional<Path> CA = Optional.of(Path.of("ca.pem"));
 
     private static Protection by(
-            Optional<Token> token, Optional<PemFiles> own, Optional<Path> clients) {
+            Optional<Tokens> token, Optional<PemFiles> own, Optional<Path> clients) {
         return new Protection(token, own, Optional.empty(), clients);
     }
 

@@ -20,7 +20,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
-import io.ringfence.http.Peers;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.replica.Event;
 import java.util.concurrent.CompletionStage;
@@ -80,7 +79,7 @@ class ImportLawsTest {
                 dependOn("java.nio.channels..", "java.nio.file..", "java.sql..", "javax.sql.."));
     }
 
-    /** {@code PublicStagesTest} cancels those of api and node. The application supplies Peers. */
+    /** {@code PublicStagesTest} cancels those of api and node. */
     @Test
     void noOtherModuleReturnsAStage() {
         noMethods()
@@ -94,9 +93,6 @@ class ImportLawsTest {
                 .and()
                 .areDeclaredInClassesThat()
                 .resideOutsideOfPackage("..internal..")
-                .and()
-                .areDeclaredInClassesThat()
-                .areNotAssignableTo(Peers.class)
                 .should()
                 .haveRawReturnType(
                         assignableTo(CompletionStage.class).or(assignableTo(Future.class)))

@@ -38,7 +38,6 @@ class PackagesTest {
                     "io.ringfence.api",
                     "io.ringfence.app",
                     "io.ringfence.app.command",
-                    "io.ringfence.http",
                     "io.ringfence.persistence");
 
     /** The packages that depend on themselves through another one, be it a parent or a child. */

@@ -2,8 +2,8 @@ package io.ringfence.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.http.internal.tls.Tls;
 import io.ringfence.http.tls.Authority;
-import io.ringfence.http.tls.Tls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

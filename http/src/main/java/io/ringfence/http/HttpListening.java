@@ -1,5 +1,6 @@
 package io.ringfence.http;
 
+import io.ringfence.http.internal.server.Listening;
 import io.ringfence.http.tls.ServerTls;
 import java.util.Optional;
 
@@ -24,7 +25,7 @@ public record HttpListening(String host, int port, Optional<Token> token, Option
         return new HttpListening(host, port, token, Optional.of(secured));
     }
 
-    String scheme() {
-        return tls.isPresent() ? "https" : "http";
+    Listening forServer() {
+        return new Listening(host, port, token.map(Token::tokens), tls);
     }
 }

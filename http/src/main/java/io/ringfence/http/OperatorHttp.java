@@ -9,7 +9,9 @@ import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.tls.Secrets;
-import io.ringfence.http.internal.routes.MachineWatches;
+import io.ringfence.http.internal.HostServer;
+import io.ringfence.http.internal.server.HttpServer;
+import io.ringfence.http.internal.server.NodeMetrics;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
@@ -37,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * except that {@code /health/ready} covers all groups.
  */
 public final class OperatorHttp implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OperatorHttp.class);
-
     private final HttpServer server;
 
     private final MachineWatches watches;
@@ -59,7 +59,7 @@ public final class OperatorHttp implements AutoCloseable {
      *
      * @param address the local address to listen on
      * @param port 0 for any
-     * @throws HttpException if the server cannot listen, for example because the port is in use
+     * @throws RuntimeException if the server cannot listen, for example because the port is in use
      * @throws io.ringfence.persistence.StartupException if the address is not loopback, and there
      *     is no token, unless {@code ringfence.trusted-network} is on
      */
@@ -84,7 +84,10 @@ public final class OperatorHttp implements AutoCloseable {
                 Secrets.of(config)
                         .map(files -> secured(listening, files, config))
                         .orElse(listening);
-        return start(host, secured, config, NodeMetrics.of(registry), Optional.empty());
+        HostServer started =
+                HostServer.start(
+                        host, secured.forServer(), config, NodeMetrics.of(registry), Optional.empty());
+        return new OperatorHttp(started.server(), new MachineWatches(config, started.routes()));
     }
 
     private static HttpListening secured(HttpListening given, Secrets secrets, Config config) {
@@ -99,50 +102,6 @@ public final class OperatorHttp implements AutoCloseable {
         return registry instanceof CompositeMeterRegistry all
                 ? all.getRegistries().stream()
                 : Stream.of(registry);
-    }
-
-    /**
-     * Starts the server, also before the host has an actor system.
-     *
-     * @param peers present for the standalone server, which also rejects requests for the leader
-     *     while its node is joining the cluster
-     * @hidden
-     */
-    public static OperatorHttp start(
-            ReplicaHost<?, ?> host,
-            HttpListening given,
-            Config config,
-            NodeMetrics metrics,
-            Optional<Peers> peers) {
-        HttpListening listening =
-                host.isTrial()
-                        ? new HttpListening(Trial.HOST, 0, given.token(), given.tls())
-                        : given;
-        Map<HostedGroup<?, ?>, Routes> routes = new HashMap<>();
-        HttpServer server =
-                HttpServer.ofGroups(config, listening, host.groups(), metrics, peers, routes);
-        String url =
-                host.isTrial()
-                        ? server.urlAt(Trial.HOST)
-                        : advertisedUrl(server, listening, config);
-        if (host.isTrial()) LOG.info("the status page of this trial is at {}/", url);
-        host.groups()
-                .forEach(
-                        group ->
-                                group.partitions()
-                                        .ifPresent(all -> Internals.of(all).servedAt(url)));
-        return new OperatorHttp(server, new MachineWatches(config, routes));
-    }
-
-    /** Where a backup, or a link on the status page, finds this node's partitions. */
-    private static String advertisedUrl(HttpServer server, HttpListening listening, Config config) {
-        String page = config.getString("ringfence.status.page");
-        if (!page.isEmpty()) return page;
-        boolean everywhere = server.address().getAddress().isAnyLocalAddress();
-        return server.urlAt(
-                everywhere
-                        ? config.getString("akka.remote.artery.canonical.hostname")
-                        : listening.host());
     }
 
     /**

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ringfence.FailoverBound;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.http.internal.server.ServingLog;
 import io.ringfence.http.internal.status.PageRoutes;
 import io.ringfence.http.internal.status.PartitionsJson;
 import io.ringfence.http.internal.status.PartitionsStatus;

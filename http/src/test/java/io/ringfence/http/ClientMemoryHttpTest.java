@@ -98,7 +98,7 @@ class ClientMemoryHttpTest {
     /** Together, their copies of the change exceed what the node produces at once. */
     @Test
     void manyWatchersOfOneLargeChangeAllGetIt() {
-        var handle = group.live.handle();
+        var handle = group.live.operated.handle();
         var keys = new ListKeys("wide", "", 1);
         var read = handle.query(keys, TIMEOUT).toCompletableFuture().join();
         Index next = ((Outcome.Done<?>) read).at().index().next();

@@ -10,6 +10,7 @@ import io.ringfence.http.internal.token.Right;
 import io.ringfence.http.internal.token.TokenDamage;
 import io.ringfence.http.internal.token.TokenFile;
 import io.ringfence.http.internal.token.TokenLine;
+import io.ringfence.http.internal.token.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -183,7 +184,7 @@ class DamagedTokensTest {
     @ParameterizedTest
     @MethodSource("wholeFiles")
     void aWholeFileIsReadHoweverItWasSaved(String whole) throws IOException {
-        Token expected = read(whole);
+        Tokens expected = read(whole);
         List<String> forms =
                 List.of(
                         whole + "\n\n",
@@ -193,7 +194,7 @@ class DamagedTokensTest {
                         whole.replace(" ", "\t"));
         for (String form : forms) {
             for (String saved : List.of(form, "\uFEFF" + form.replace("\n", "\r\n"))) {
-                Token token = read(saved);
+                Tokens token = read(saved);
                 assertThat(token.hasSameLines(expected)).as(saved).isTrue();
                 token.requireWhole(expected);
             }
@@ -214,7 +215,7 @@ class DamagedTokensTest {
                     """)
     void anOrdinaryChangeApplies(String earlier, String next) throws IOException {
         CurrentTokens tokens = new CurrentTokens(read(lines(earlier)));
-        Token expected = read(lines(next));
+        Tokens expected = read(lines(next));
         assertThat(List.of(tokens.reload(), tokens.reload())).containsExactly(false, true);
         assertThat(tokens.get().hasSameLines(expected)).isTrue();
     }
@@ -228,7 +229,7 @@ class DamagedTokensTest {
     @ValueSource(strings = {"shop write-keys", "write-keys=sh", "SHOP-TOKEN", "\nSH", "operate"})
     void aCutFileIsRefusedWithItsLineAndANodeKeepsItsTokens(String end) throws IOException {
         String text = marked(EXAMPLE);
-        Token whole = read(text);
+        Tokens whole = read(text);
         CurrentTokens tokens = new CurrentTokens(whole);
         String cut = text.substring(0, text.indexOf(end) + end.length());
         assertThatThrownBy(() -> new CurrentTokens(read(cut)))
@@ -247,7 +248,7 @@ class DamagedTokensTest {
     @NullSource
     @ValueSource(strings = {"null", "NULL", "nil", "None", "undefined", "<no value>"})
     void aFailedLookupIsNoToken(String result) {
-        assertThatThrownBy(() -> Token.of(result)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Tokens.of(result)).isInstanceOf(IllegalArgumentException.class);
         for (String form : List.of("%s", "%s\n", "%s name=a all\n", "%s name=a status\nroot\n")) {
             assertThatThrownBy(() -> read(form.formatted(result))).hasMessageContaining("line 1: ");
         }
@@ -270,6 +271,6 @@ class DamagedTokensTest {
     }
 
     private Token read(String text) throws IOException {
-        return Token.read(Files.write(directory.resolve("token"), text.getBytes(UTF_8)));
+        return Tokens.read(Files.write(directory.resolve("token"), text.getBytes(UTF_8)));
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.http.internal.server.Draining;
+import io.ringfence.http.internal.server.HttpServer;
+import io.ringfence.http.internal.server.NodeMetrics;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -21,7 +23,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A node that has left its cluster, and whose HTTP server shuts down. */
-@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 class DrainingHttpTest {
     /** Shorter than the server's maximum wait for a quiet period. */
     private static final Duration ASKING = Duration.ofSeconds(1);
@@ -34,11 +35,7 @@ class DrainingHttpTest {
     @BeforeEach
     void start() {
         server =
-                HttpServer.start(
-                        ConfigFactory.load(),
-                        HttpListening.at("127.0.0.1", 0),
-                        LiveGroup.down("the node is stopping"),
-                        metrics);
+                new SwitchedGroup("the node is stopping").listen(ConfigFactory.load(), HttpListening.at("127.0.0.1", 0).forServer(), metrics);
     }
 
     @AfterEach

@@ -14,6 +14,8 @@ import io.ringfence.KeyExpiry;
 import io.ringfence.Ringfence;
 import io.ringfence.TestMember;
 import io.ringfence.api.StateMachine;
+import io.ringfence.http.internal.server.HttpServer;
+import io.ringfence.http.internal.server.NodeMetrics;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
@@ -32,7 +34,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.function.Executable;
 
 /** A single-replica group with an in-memory journal, behind an HTTP server. */
-@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 public final class HttpGroup implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
 
@@ -55,7 +56,7 @@ public final class HttpGroup implements AutoCloseable {
     private final Ringfence ringfence;
     private final HttpServer server;
     private final NodeMetrics metrics = NodeMetrics.start();
-    public final LiveGroup live = LiveGroup.down("the node is starting");
+    final SwitchedGroup live = new SwitchedGroup("the node is starting");
 
     public HttpGroup() {
         this(HttpListening.at("127.0.0.1", 0));
@@ -79,7 +80,7 @@ public final class HttpGroup implements AutoCloseable {
 
     /** Starts a server in front of the group. The caller closes each one but the first. */
     public HttpServer listen(HttpListening listening) {
-        return HttpServer.start(config, listening, live, metrics);
+        return live.listen(config, listening.forServer(), metrics);
     }
 
     /** Starts a group and waits until it serves. */
@@ -99,7 +100,7 @@ public final class HttpGroup implements AutoCloseable {
 
     /** Runs the steps while the server rejects all requests for the group. */
     public void whileDown(Executable steps) throws Throwable {
-        GroupHandle<SuiteCommand, SuiteReply> handle = live.handle();
+        GroupHandle<SuiteCommand, SuiteReply> handle = live.operated.handle();
         live.goesDown("the test says so");
         try {
             steps.execute();
@@ -126,20 +127,12 @@ public final class HttpGroup implements AutoCloseable {
                                 .isInstanceOf(ServingState.Serving.class));
     }
 
-    /** Starts the group with another state machine than the built-in one. */
-    void goesUp(StateMachine<Suite.State, SuiteCommand, SuiteReply> machine) {
-        var group = ringfence.init(Group.of("registry", machine).withVoters("r1"));
-        awaitServing(group);
-        live.goesUp(group);
-    }
-
     /** Starts the node as one of three, with the other two down. */
     void joinsAlone() {
         live.joins(
                 ringfence.init(
                         Group.of("registry", new KeyExpiry().machine())
-                                .withVoters("r1", "r2", "r3")),
-                Optional.empty());
+                                .withVoters("r1", "r2", "r3")));
     }
 
     /** The node leaves its cluster gracefully. The HTTP server keeps running. */

@@ -39,7 +39,7 @@ class JoiningNodeHttpTest {
     /** As after a pause of a node that had not received any request. */
     @Test
     void aNodeThatOnceKnewALeaderWaitsForTheNext() {
-        group.live.leaderKnown();
+        group.live.operated.leaderKnown();
         Answer answer = group.put("/v1/registry/k?timeout=300ms", "v");
         assertThat(answer.json().path("outcome").asText()).isEqualTo("rejected");
         assertThat(answer.json().path("detail").asText()).doesNotContain("joining");

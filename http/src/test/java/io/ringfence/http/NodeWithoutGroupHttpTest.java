@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.http.HttpGroup.Answer;
+import io.ringfence.http.internal.server.HttpException;
+import io.ringfence.http.internal.server.NodeMetrics;
 import java.net.ServerSocket;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
@@ -13,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that is about to join rejects every request, and gives the reason. */
-@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 class NodeWithoutGroupHttpTest {
     private static HttpGroup group;
 
@@ -79,9 +80,9 @@ class NodeWithoutGroupHttpTest {
         try (ServerSocket taken = new ServerSocket(0);
                 NodeMetrics metrics = NodeMetrics.start()) {
             int port = taken.getLocalPort();
-            LiveGroup none = LiveGroup.down("");
+            SwitchedGroup none = new SwitchedGroup("");
             Assertions.assertThatThrownBy(
-                            () -> HttpServer.start(ConfigFactory.load(), at(port), none, metrics))
+                            () -> none.listen(ConfigFactory.load(), at(port).forServer(), metrics))
                     .isInstanceOf(HttpException.class)
                     .hasMessage(
                             "HTTP cannot be bound to 127.0.0.1:" + port + ": the port is in use");

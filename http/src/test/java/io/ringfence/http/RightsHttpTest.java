@@ -8,6 +8,8 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.CapturedLog;
 import io.ringfence.http.HttpGroup.Answer;
 import io.ringfence.http.internal.routes.GroupRoutes;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.NodeMetrics;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.token.Right;
 import java.io.IOException;
@@ -139,8 +141,8 @@ class RightsHttpTest {
         try (NodeMetrics metrics = NodeMetrics.start()) {
             Routes routes =
                     GroupRoutes.forOperators(
-                            HttpSettings.of(config), "g", group.live, List.of(), metrics);
-            GroupRoutes.addSuite(config, group.live, routes);
+                            HttpSettings.of(config), "g", group.live.operated, List.of(), metrics);
+            GroupRoutes.addSuite(config, group.live.operated, routes);
             assertThat(rows().map(Row::route))
                     .containsExactlyInAnyOrderElementsOf(routes.declared());
         }

@@ -32,7 +32,7 @@ class SameGroupHttpTest {
         assertThat(group.put("/v1/registry/k", "v").response().headers().firstValue(HEADER))
                 .isPresent();
 
-        ReplicaIdentity identity = ReplicaIdentity.of(group.live.up().orElseThrow());
+        ReplicaIdentity identity = ReplicaIdentity.of(group.live.operated.up().orElseThrow());
         // The node replaces the verdict if it compares its identity meanwhile.
         group.eventually(
                 () -> {

@@ -17,36 +17,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class TimestampHttpTest {
-    /** The built-in state machine of an older release, in which each timestamp was a command. */
-    private static final class Older
-            implements StateMachine<Suite.State, SuiteCommand, SuiteReply> {
-        @Override
-        public Suite.State empty() {
-            return Suite.machine().empty();
-        }
-
-        @Override
-        public Applied<Suite.State, SuiteReply> apply(
-                Suite.State state, Context context, SuiteCommand command) {
-            return Suite.machine().apply(state, context, command);
-        }
-
-        @Override
-        public SuiteReply query(Suite.State state, SuiteCommand query) {
-            return Suite.machine().query(state, query);
-        }
-
-        @Override
-        public Codec<SuiteCommand, SuiteReply> codec() {
-            return Suite.codec();
-        }
-
-        @Override
-        public SnapshotCodec<Suite.State> snapshots() {
-            return Suite.machine().snapshots();
-        }
-    }
-
     /** Takes timestamps, asserts that they exceed {@code last}, and returns the greatest. */
     private static long take(HttpGroup group, int count, long last, String... headers) {
         var request = group.request("/v1/timestamps?timeout=30s&count=" + count);
@@ -92,15 +62,6 @@ class TimestampHttpTest {
                                 sequence);
                 last = take(group, i, last);
             }
-        }
-    }
-
-    @Test
-    void anOlderLeaderAllocatesTimestampsThroughTheLog() {
-        try (HttpGroup group = new HttpGroup()) {
-            group.goesUp(new Older());
-            long last = take(group, 1, 0);
-            for (int i = 1; i <= 10; i++) last = take(group, i, last);
         }
     }
 }

@@ -20,10 +20,10 @@ class TokenTest {
     @Test
     void aTokenMatchesOnlyItsExactText() {
         Token token = Token.of("s3cret-._~+/==");
-        assertThat(token.is("s3cret-._~+/==")).isTrue();
-        assertThat(token.is("s3cret-._~+/=")).isFalse();
-        assertThat(token.is("S3cret-._~+/==")).isFalse();
-        assertThat(token.is("")).isFalse();
+        assertThat(token.tokens().account("s3cret-._~+/==")).isPresent();
+        assertThat(token.tokens().account("s3cret-._~+/=")).isEmpty();
+        assertThat(token.tokens().account("S3cret-._~+/==")).isEmpty();
+        assertThat(token.tokens().account("")).isEmpty();
         assertThat(token.header()).isEqualTo("Bearer s3cret-._~+/==");
     }
 
@@ -40,9 +40,9 @@ class TokenTest {
     void everyLineOfAFileIsAValidToken(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("token"), " s3cret\r\n\nnext\n");
         Token token = Token.read(file);
-        assertThat(token.is("s3cret")).isTrue();
-        assertThat(token.is("next")).isTrue();
-        assertThat(token.is("s3cretnext")).isFalse();
+        assertThat(token.tokens().account("s3cret")).isPresent();
+        assertThat(token.tokens().account("next")).isPresent();
+        assertThat(token.tokens().account("s3cretnext")).isEmpty();
         assertThat(token.header()).isEqualTo("Bearer s3cret");
     }
 
@@ -53,15 +53,15 @@ class TokenTest {
         Path wide = directory.resolve("wide");
         Files.writeString(wide, "\uFEFFs3cret\r\n", StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> Token.read(wide))
-                .hasMessageEndingWith(wide + " is UTF-16: save it as UTF-8");
+                .hasMessageEndingWith(wide + " is not UTF-8: save it as UTF-8");
     }
 
     @Test
-    void aLineThatIsNotUtf8IsNamed(@TempDir Path directory) throws IOException {
+    void aFileThatIsNotUtf8IsNamed(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("latin");
         Files.write(file, "s3cret\ngeh\u00e9im\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> Token.read(file))
-                .hasMessageContaining(file + " holds no token: " + file + ": line 2 is not UTF-8")
+                .hasMessageContaining(file + " is not UTF-8")
                 .hasMessageNotContaining("s3");
     }
 
@@ -82,8 +82,8 @@ class TokenTest {
     void aLineCanHaveANameAndRights(@TempDir Path directory) throws IOException {
         String text = "# teams\nroot\ns3cret name=shop write-keys@a,b=caf\u00e9%20x/ status\n";
         Token token = Token.read(Files.writeString(directory.resolve("token"), text));
-        assertThat(token.account("root")).contains(Account.unrestricted("line 2"));
-        Account shop = token.account("s3cret").orElseThrow();
+        assertThat(token.tokens().account("root")).contains(Account.unrestricted("line 2"));
+        Account shop = token.tokens().account("s3cret").orElseThrow();
         assertThat(shop.may(Right.READ_KEYS, "b", "caf\u00e9 x/1")).isTrue();
         assertThat(shop.may(Right.READ_KEYS, "c", "caf\u00e9 x/1")).isFalse();
         assertThat(shop.may(Right.STATUS, "c", "")).isTrue();
@@ -112,7 +112,7 @@ class TokenTest {
     @Test
     void aHalfWrittenOrInvalidFileChangesNothing(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("token"), "root\n");
-        CurrentTokens tokens = new CurrentTokens(Token.read(file));
+        CurrentTokens tokens = new CurrentTokens(Token.read(file).tokens());
         for (String text : List.of("root\ns3cret", "", "", "a name=a status", "a name=a status")) {
             Files.writeString(file, text);
             assertThat(tokens.reload()).as(text).isFalse();

@@ -36,16 +36,16 @@ class UsersTextHttpTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "/v1/transactions | {'then':[~{'put':'latin','value':'caf\u00e9'}]} | line 2",
-                "/v1/transactions | {'then':[{'put':'latin','value':'\u00c0\u00af'}]} | line 1",
-                "/v1/leases/latin | {'holder':'caf\u00e9','ttlMillis':1000} | line 1",
-                "/v1/members/add | {'replicas':['caf\u00e9']} | line 1",
-                "/v1/leader/transfer | {'to':'caf\u00e9'} | line 1"
+                "/v1/transactions | {'then':[~{'put':'latin','value':'caf\u00e9'}]}",
+                "/v1/transactions | {'then':[{'put':'latin','value':'\u00c0\u00af'}]}",
+                "/v1/leases/latin | {'holder':'caf\u00e9','ttlMillis':1000}",
+                "/v1/members/add | {'replicas':['caf\u00e9']}",
+                "/v1/leader/transfer | {'to':'caf\u00e9'}"
             })
-    void aBodyThatIsNotUtf8IsRejected(String path, String latin1, String line) {
+    void aBodyThatIsNotUtf8IsRejected(String path, String latin1) {
         byte[] body =
                 latin1.replace('\'', '"').replace('~', '\n').getBytes(StandardCharsets.ISO_8859_1);
-        assertRefused(post(path, body), line + " is not UTF-8");
+        assertRefused(post(path, body), "the body is not UTF-8");
         assertThat(GROUP.get("/v1/registry/latin").status()).isEqualTo(404);
     }
 

@@ -9,7 +9,7 @@ import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.Token;
-import io.ringfence.http.tls.PeerIdentity;
+import io.ringfence.http.internal.tls.PeerIdentity;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.partition.RestoreMark;

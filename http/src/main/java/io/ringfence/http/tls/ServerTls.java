@@ -1,5 +1,8 @@
 package io.ringfence.http.tls;
 
+import io.ringfence.http.internal.pem.Identity;
+import io.ringfence.http.internal.pem.SslContexts;
+import io.ringfence.http.internal.pem.TlsException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,14 +38,18 @@ public final class ServerTls {
      *
      * @param clientAuthority if present, clients must present a certificate signed by this CA
      * @param reload how often the files are read again
-     * @throws TlsException if a file is unreadable or invalid
+     * @throws RuntimeException if a file is unreadable or invalid
      */
     public static ServerTls read(PemFiles own, Optional<Path> clientAuthority, Duration reload) {
         return new ServerTls(own, clientAuthority, reload);
     }
 
     private SSLContext read() {
-        return Tls.context(Optional.of(own), clientAuthority);
+        return SslContexts.of(Optional.of(identity()), clientAuthority);
+    }
+
+    private Identity identity() {
+        return Identity.read(own.certificate(), own.key());
     }
 
     /** Creates the engine for one connection, and reloads the files when that is due. */
@@ -53,23 +60,14 @@ public final class ServerTls {
         return engine;
     }
 
-    /**
-     * @hidden
-     */
-    public boolean requiresClientCertificate() {
-        return clientAuthority.isPresent();
-    }
-
-    /**
-     * @hidden
-     */
+    /** The file of the server's certificate. */
     public Path certificate() {
         return own.certificate();
     }
 
     /** A key manager for the current content of the files. */
     public X509KeyManager keyManager() {
-        return Tls.keyManager(own);
+        return SslContexts.keyManager(identity());
     }
 
     private synchronized SSLContext current() {

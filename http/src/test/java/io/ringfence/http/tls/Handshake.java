@@ -1,5 +1,6 @@
 package io.ringfence.http.tls;
 
+import io.ringfence.http.internal.tls.Tls;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -3,6 +3,10 @@ package io.ringfence.http.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.http.internal.pem.Pem;
+import io.ringfence.http.internal.pem.TlsException;
+import io.ringfence.http.internal.tls.PeerIdentity;
+import io.ringfence.http.internal.tls.Tls;
 import io.ringfence.http.tls.Authority.Request;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.ringfence.multijvm.harness;
 
-import io.ringfence.http.tls.Tls;
+import io.ringfence.http.internal.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

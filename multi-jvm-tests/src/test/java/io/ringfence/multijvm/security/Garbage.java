@@ -2,7 +2,7 @@ package io.ringfence.multijvm.security;
 
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.ringfence.http.tls.Tls;
+import io.ringfence.http.internal.tls.Tls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

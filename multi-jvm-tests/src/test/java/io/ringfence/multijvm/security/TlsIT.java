@@ -3,9 +3,9 @@ package io.ringfence.multijvm.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.http.internal.tls.Tls;
 import io.ringfence.http.tls.Authority;
 import io.ringfence.http.tls.PemFiles;
-import io.ringfence.http.tls.Tls;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.HeapWatch;

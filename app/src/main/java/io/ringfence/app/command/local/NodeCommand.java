@@ -13,9 +13,9 @@ import io.ringfence.app.command.support.ClientOptions;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.LoadedSettings;
-import io.ringfence.http.HttpException;
-import io.ringfence.http.Token;
-import io.ringfence.http.tls.TlsException;
+import io.ringfence.http.internal.pem.TlsException;
+import io.ringfence.http.internal.server.HttpException;
+import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
@@ -225,9 +225,9 @@ public final class NodeCommand extends LocalCommand {
     }
 
     /** Only a token on the command line is the same after a restart, and so a usage error. */
-    private Optional<Token> token() {
+    private Optional<Tokens> token() {
         int exit = isTyped("--http-token") ? Exit.USAGE : Exit.REJECTED;
-        Optional<Token> token = ClientOptions.token(protection.token, protection.tokenFile, exit);
+        Optional<Tokens> token = ClientOptions.token(protection.token, protection.tokenFile, exit);
         if (token.isEmpty()) TOKEN_SETTINGS.forEach(this::requireNotNull);
         try {
             token.ifPresent(first -> first.requireWhole(first));
@@ -323,7 +323,7 @@ public final class NodeCommand extends LocalCommand {
         /**
          * @throws IllegalArgumentException when the options are inconsistent
          */
-        Protection toProtection(Optional<Token> required) {
+        Protection toProtection(Optional<Tokens> required) {
             return new Protection(
                     required,
                     ClientOptions.pair(certificate, key),

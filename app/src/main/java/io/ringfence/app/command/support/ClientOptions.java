@@ -2,10 +2,10 @@ package io.ringfence.app.command.support;
 
 import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.client.ClientSettings;
-import io.ringfence.http.Token;
+import io.ringfence.http.internal.pem.TlsException;
+import io.ringfence.http.internal.tls.Tls;
+import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.http.tls.PemFiles;
-import io.ringfence.http.tls.Tls;
-import io.ringfence.http.tls.TlsException;
 import io.ringfence.internal.client.Nodes;
 import java.io.File;
 import java.net.URI;
@@ -78,7 +78,7 @@ public final class ClientOptions {
         return Optional.ofNullable(secrets).map(Secrets::new).map(file).map(File::toPath);
     }
 
-    Optional<Token> token() {
+    Optional<Tokens> token() {
         return token(token, tokenFile, Exit.USAGE)
                 .or(() -> token(null, secret(Secrets::token).orElse(null), Exit.USAGE));
     }
@@ -91,7 +91,7 @@ public final class ClientOptions {
         if (urls.stream().anyMatch(url -> url.getScheme().equals("https"))) {
             settings = settings.withTls(tls());
         }
-        Optional<Token> word = token();
+        Optional<Tokens> word = token();
         return word.isPresent() ? settings.withToken(word.get().word()) : settings;
     }
 
@@ -123,7 +123,7 @@ public final class ClientOptions {
      * @param invalidExit the exit code for a token that is unreadable or invalid
      * @throws CommandFailure when the token is given twice, unreadable or invalid
      */
-    public static Optional<Token> token(String text, Path file, int invalidExit) {
+    public static Optional<Tokens> token(String text, Path file, int invalidExit) {
         if (text != null && file != null) {
             throw new CommandFailure(
                     Exit.USAGE,
@@ -131,8 +131,8 @@ public final class ClientOptions {
                             + " setting): remove one");
         }
         try {
-            if (file != null) return Optional.of(Token.read(file));
-            return Optional.ofNullable(text).map(Token::of);
+            if (file != null) return Optional.of(Tokens.read(file));
+            return Optional.ofNullable(text).map(Tokens::of);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(invalidExit, e.getMessage());
         }

@@ -1,7 +1,7 @@
 package io.ringfence.app.command.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.http.Token;
+import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.internal.client.ChangeStream;
 import io.ringfence.internal.client.Deadline;
 import io.ringfence.internal.client.HttpRequest;
@@ -80,7 +80,7 @@ public final class NodeCalls {
         this.http =
                 new NodeHttp(
                         tls ? Optional.of(options.tls()) : Optional.empty(),
-                        options.token().map(Token::word));
+                        options.token().map(Tokens::word));
         this.requester = new Requester(http, nodes, Requester.Caller.COMMAND, node -> {});
         threads.allowCoreThreadTimeOut(true);
     }

@@ -3,9 +3,9 @@ package io.ringfence.http.internal.message;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ringfence.http.StrictJson;
-import io.ringfence.http.Utf8;
 import io.ringfence.protocol.EntryId;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
@@ -34,12 +34,19 @@ public final class Json {
 
     /** Parses a request body. Throws a {@link Refusal} 400 unless it is JSON in UTF-8. */
     public static JsonNode read(byte[] body) {
-        String text = Refusal.validated(() -> Utf8.text(body, 1));
         try {
-            return StrictJson.read(text.startsWith("\uFEFF") ? text.substring(1) : text);
+            return StrictJson.read(decode(body));
+        } catch (CharacterCodingException e) {
+            throw Refusal.badRequest("the body is not UTF-8");
         } catch (JsonProcessingException e) {
             throw Refusal.badRequest("the body is not JSON: " + e.getOriginalMessage());
         }
+    }
+
+    /** Decodes UTF-8 strictly, and drops a byte order mark. */
+    public static String decode(byte[] bytes) throws CharacterCodingException {
+        String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** An entry id as a JSON object. */

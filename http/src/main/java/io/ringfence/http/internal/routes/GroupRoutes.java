@@ -3,11 +3,13 @@ package io.ringfence.http.internal.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
-import io.ringfence.http.HttpSettings;
-import io.ringfence.http.NodeMetrics;
-import io.ringfence.http.OperatedGroup;
+import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.NodeMetrics;
+import io.ringfence.http.internal.server.OperatedGroup;
+import io.ringfence.http.internal.server.Peers;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.status.PageRoutes;
 import io.ringfence.http.internal.status.StatusRoutes;
@@ -91,5 +93,25 @@ public final class GroupRoutes {
         new LeaseRoutes(settings, group).addTo(routes);
         new TimestampRoutes(settings, group).addTo(routes);
         new SessionRoutes(settings, group).addTo(routes);
+    }
+
+    /** The route that other nodes poll to discover the cluster. */
+    public static void addDiscovery(Peers peers, Routes routes) {
+        routes.on(
+                "GET",
+                Peers.PATH,
+                Access.OPEN,
+                request -> peers.seedNodes().thenApply(GroupRoutes::seedNodes));
+    }
+
+    private static Response seedNodes(Optional<byte[]> json) {
+        return json.map(bytes -> Response.of(200, "application/json", bytes))
+                .orElseGet(
+                        () ->
+                                Problem.rejected(
+                                                404,
+                                                "this node does not use cluster discovery over"
+                                                        + " HTTP")
+                                        .response());
     }
 }

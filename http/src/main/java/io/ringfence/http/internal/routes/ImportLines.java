@@ -5,9 +5,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ringfence.api.internal.codec.JsonSource;
 import io.ringfence.entity.internal.Repair;
-import io.ringfence.http.Utf8;
+import io.ringfence.http.internal.message.Json;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,9 +80,8 @@ final class ImportLines implements Iterator<Repair.Import> {
     /** Files that were joined have a byte order mark in the middle. */
     static String text(byte[] bytes) {
         try {
-            String text = Utf8.text(bytes, 1);
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (IllegalArgumentException e) {
+            return Json.decode(bytes);
+        } catch (CharacterCodingException e) {
             throw new IllegalArgumentException(
                     "it is not UTF-8: send JSON in UTF-8, without compression", e);
         }

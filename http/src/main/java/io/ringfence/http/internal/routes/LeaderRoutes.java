@@ -3,8 +3,6 @@ package io.ringfence.http.internal.routes;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
-import io.ringfence.http.HttpSettings;
-import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
@@ -12,6 +10,8 @@ import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Body;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
@@ -44,6 +44,7 @@ final class LeaderRoutes {
 
     void addTo(Routes routes) {
         routes.on("POST", "/v1/leader/new-epoch", Access.OPERATE, this::newEpoch)
+                // The command new-epoch of the last release sends this path.
                 .on("POST", "/v1/leader/promote", Access.OPERATE, this::newEpoch)
                 .on("POST", "/v1/leader/step-down", Access.OPERATE, this::stepDown)
                 .on("POST", "/v1/leader/transfer", Access.OPERATE, request -> transfer(request));

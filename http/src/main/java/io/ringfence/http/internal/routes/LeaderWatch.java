@@ -3,7 +3,7 @@ package io.ringfence.http.internal.routes;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.internal.client.Deadline;
-import io.ringfence.http.OperatedGroup;
+import io.ringfence.http.internal.server.OperatedGroup;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,13 +1,13 @@
 package io.ringfence.http.internal.routes;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.http.HttpSettings;
-import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Body;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;

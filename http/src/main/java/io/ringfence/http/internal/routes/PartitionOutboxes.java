@@ -2,13 +2,13 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
-import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.routes.EachPartition.Result;
+import io.ringfence.http.internal.server.HttpSettings;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.status.PartitionsStatus;

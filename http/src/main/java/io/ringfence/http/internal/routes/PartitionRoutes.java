@@ -5,13 +5,13 @@ import io.ringfence.HostedPartitions;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Body;
+import io.ringfence.http.internal.server.HttpSettings;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
@@ -177,7 +177,6 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
         return !Internals.of(hosted).kindNames().isEmpty();
     }
 
-    /** Earlier releases would ignore a freeze, but run no entities. */
     private CompletionStage<Response> freeze(Request request, boolean frozen) {
         if (!hasEntities()) throw Refusal.badRequest("only a group of entities can be frozen");
         long millis = Requests.timeout(request, settings.forOperators()).toMillis();

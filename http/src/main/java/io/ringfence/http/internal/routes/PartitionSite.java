@@ -4,10 +4,9 @@ import io.ringfence.GroupHandle;
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
-import io.ringfence.http.internal.server.CurrentGroup;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
 import io.ringfence.http.internal.server.Site.Endpoint;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The routes of one partition, which are those of any group. A node without a replica of the
@@ -82,17 +82,10 @@ public final class PartitionSite implements Site {
     }
 
     private <C, R> OperatedGroup<C, R> operated(HostedPartitions<C, R> all) {
-        return new CurrentGroup<>(false) {
-            @Override
-            public Optional<GroupHandle<C, R>> up() {
-                return Internals.of(all).current().flatMap(current -> current.replica(partition));
-            }
-
-            @Override
-            public ServingState serving() {
-                return up().map(GroupHandle::serving)
-                        .orElseGet(() -> new ServingState.NotServing(whyNotHere()));
-            }
-        };
+        Supplier<Optional<GroupHandle<C, R>>> up =
+                () -> Internals.of(all).current().flatMap(current -> current.replica(partition));
+        ServingState absent = new ServingState.NotServing(whyNotHere());
+        return new OperatedGroup<>(
+                up, () -> up.get().map(GroupHandle::serving).orElse(absent), false);
     }
 }

@@ -1,10 +1,10 @@
 package io.ringfence.http.internal.routes;
 
 import io.ringfence.api.internal.client.KnownGroups;
-import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.internal.context.ReplicaIdentity;

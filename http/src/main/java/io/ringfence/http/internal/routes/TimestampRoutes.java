@@ -5,13 +5,13 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.Outcome.Done;
 import io.ringfence.api.Outcome.Rejected;
 import io.ringfence.api.internal.client.Deadline;
-import io.ringfence.http.HttpSettings;
-import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
@@ -41,20 +41,8 @@ record TimestampRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteR
         CompletionStage<Outcome<SuiteReply>> outcome =
                 SessionHeaders.of(request)
                         .map(session -> leader.submit(take, session, within))
-                        .orElseGet(() -> queryOrSubmit(take, Deadline.after(within), leader));
+                        .orElseGet(() -> leader.query(take, within));
         return Outcomes.toResponse(outcome, TimestampRoutes::taken);
-    }
-
-    /** Falls back to a command, because a leader that runs an older release rejects the query. */
-    private static CompletionStage<Outcome<SuiteReply>> queryOrSubmit(
-            Take take, Deadline deadline, GroupHandle<SuiteCommand, SuiteReply> leader) {
-        return leader.query(take, deadline.left())
-                .thenCompose(
-                        outcome ->
-                                outcome instanceof Rejected<SuiteReply> refused
-                                                && refused.rejection() instanceof Rejection.Failed
-                                        ? leader.submit(take, deadline.left())
-                                        : CompletableFuture.completedFuture(outcome));
     }
 
     private static Response taken(Done<SuiteReply> done) {

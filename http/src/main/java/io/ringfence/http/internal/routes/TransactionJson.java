@@ -2,7 +2,6 @@ package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.api.Outcome.Done;
-import io.ringfence.http.Utf8;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Refusal;
@@ -21,6 +20,7 @@ import io.ringfence.machines.TransactionReply;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -99,12 +99,21 @@ final class TransactionJson {
             throw Refusal.badRequest(
                     "there has to be either " + VALUE + " or " + BASE64 + " in " + json);
         }
-        if (json.has(VALUE)) return Payload.wrap(Utf8.bytes(VALUE, text(json, VALUE)));
+        if (json.has(VALUE)) return utf8(text(json, VALUE));
         try {
             return Payload.wrap(json.path(BASE64).binaryValue());
         } catch (IOException e) {
             throw Refusal.badRequest(BASE64 + " is not valid Base64: " + e.getMessage());
         }
+    }
+
+    /** JSON can express an unpaired surrogate, which UTF-8 cannot. */
+    private static Payload utf8(String value) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
+            throw Refusal.badRequest(
+                    VALUE + " has one half of a surrogate pair, which is not a valid character");
+        }
+        return Payload.wrap(value.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String text(JsonNode json, String name) {

@@ -2,13 +2,13 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Outcome.Done;
-import io.ringfence.http.HttpSettings;
-import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Body;
 import io.ringfence.http.internal.server.Caller;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
@@ -34,9 +34,7 @@ final class TransactionRoutes {
     /** A transaction may be several times larger in JSON than as a command. */
     private static final int BODY_BYTES_MAX = 2 * 1024 * 1024;
 
-    private static final String NOT_YET =
-            "the group has no transactions until each of its replicas was seen on a version that"
-                    + " knows them: start or upgrade the others, or remove them from the group";
+
 
     private final HttpSettings settings;
     private final OperatedGroup<SuiteCommand, SuiteReply> group;
@@ -74,8 +72,7 @@ final class TransactionRoutes {
             Duration within) {
         authorize(request.caller(), transaction);
         return Outcomes.toResponse(
-                Outcomes.submitted(group.toLeader(), transaction, session, within)
-                        .thenApply(TransactionRoutes::explainUnsupported),
+                Outcomes.submitted(group.toLeader(), transaction, session, within),
                 done -> response(transaction, done));
     }
 
@@ -99,15 +96,6 @@ final class TransactionRoutes {
         else if (operation instanceof Put o) caller.require(Right.WRITE_KEYS, o.key());
         else if (operation instanceof Delete o) caller.require(Right.WRITE_KEYS, o.key());
         else throw new AssertionError("no right for " + operation);
-    }
-
-    /** Explains the rejection of a group whose state machine version has no transactions yet. */
-    private static Outcome<SuiteReply> explainUnsupported(Outcome<SuiteReply> outcome) {
-        boolean unknown =
-                outcome instanceof Outcome.Rejected<SuiteReply> r
-                        && r.rejection() instanceof Rejection.Failed failed
-                        && failed.message().equals(Suite.UNKNOWN_COMMAND);
-        return unknown ? new Outcome.Rejected<>(new Rejection.Failed(NOT_YET)) : outcome;
     }
 
     private static Response response(Transaction transaction, Done<SuiteReply> done) {

@@ -2,7 +2,6 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.api.Change;
 import io.ringfence.api.Outcome;
-import io.ringfence.http.WatchRoute;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.machines.RegistryCommand.ListKeys;
@@ -13,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** What one route of {@link WatchRoutes} watches, and how its changes become server-sent events. */
-interface WatchFeed<C, R> {
+public interface WatchFeed<C, R> {
     /**
      * @throws Refusal when the request is invalid
      */
@@ -52,11 +51,11 @@ interface WatchFeed<C, R> {
     }
 
     /** The changes of an application's own state machine. */
-    record OfMachine<C, R>(WatchRoute<C, R> route, Function<R, String> data)
+    record OfMachine<C, R>(Function<Request, C> querying, Function<R, String> data)
             implements WatchFeed<C, R> {
         @Override
         public C query(Request request) {
-            return Refusal.validated(() -> route.query().apply(request::query));
+            return Refusal.validated(() -> querying.apply(request));
         }
 
         @Override

@@ -3,13 +3,13 @@ package io.ringfence.http.internal.routes;
 import io.ringfence.GroupHandle;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Outcome;
-import io.ringfence.http.HttpSettings;
-import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.EventSources;
 import io.ringfence.http.internal.server.Failures;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.protocol.Index;
@@ -55,7 +55,7 @@ public record WatchRoutes<C, R>(
         }
     }
 
-    CompletionStage<Response> answer(Request request) {
+    public CompletionStage<Response> answer(Request request) {
         return slots.take()
                 .map(place -> answer(request, place))
                 .orElseGet(() -> CompletableFuture.completedFuture(full()))

@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Limits the number of watches. A watch takes its slot as soon as its request arrives, because many
  * requests can arrive at once. Thread-safe.
  */
-final class WatchSlots {
+public final class WatchSlots {
     private final int max;
     private final AtomicInteger taken = new AtomicInteger();
 
-    WatchSlots(int max) {
+    public WatchSlots(int max) {
         this.max = max;
     }
 

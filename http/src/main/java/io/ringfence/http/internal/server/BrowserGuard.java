@@ -2,7 +2,6 @@ package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
 import io.netty.util.NetUtil;
-import io.ringfence.http.HttpListening;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import java.util.Locale;
@@ -25,7 +24,7 @@ public record BrowserGuard(Set<String> allowed, String own) {
     private static final Pattern SCHEME = Pattern.compile("^[a-z-]+://");
     private static final Pattern PORT = Pattern.compile("(:\\d+)?/?$");
 
-    public static BrowserGuard of(Config config, HttpListening listening) {
+    public static BrowserGuard of(Config config, Listening listening) {
         return new BrowserGuard(
                 config.getStringList(SETTING).stream()
                         .map(BrowserGuard::host)

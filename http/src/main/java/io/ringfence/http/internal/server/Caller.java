@@ -1,10 +1,10 @@
 package io.ringfence.http.internal.server;
 
-import io.ringfence.http.Token;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.Right;
+import io.ringfence.http.internal.token.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
 /** The sender of a request, and the rights that it has used. For the server's thread only. */
 public final class Caller {
     /** The token that the request presented, and the tokens that were valid at the time. */
-    record Credential(String secret, Token tokens) {
+    record Credential(String secret, Tokens tokens) {
         @Override
         public String toString() {
             return "Credential(...)";
@@ -122,7 +122,7 @@ public final class Caller {
     }
 
     /** Whether the request would be allowed under these tokens too. */
-    boolean isAllowedBy(Token tokens) {
+    boolean isAllowedBy(Tokens tokens) {
         if (credential.isEmpty()) return true;
         return tokens.account(credential.get().secret())
                 .filter(now -> needs.stream().allMatch(n -> now.may(n.right(), group, n.name())))

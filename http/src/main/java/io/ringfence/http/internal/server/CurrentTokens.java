@@ -1,6 +1,6 @@
 package io.ringfence.http.internal.server;
 
-import io.ringfence.http.Token;
+import io.ringfence.http.internal.token.Tokens;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,20 +9,20 @@ import org.slf4j.LoggerFactory;
 public final class CurrentTokens {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentTokens.class);
 
-    private volatile Token current;
-    private Token lastRead;
+    private volatile Tokens current;
+    private Tokens lastRead;
     private String lastError = "";
 
     /**
      * @throws IllegalArgumentException when a node cannot use these tokens
      */
-    public CurrentTokens(Token first) {
+    public CurrentTokens(Tokens first) {
         this.current = checked(first, first);
         this.lastRead = first;
     }
 
     /** {@link SessionIds} explains why an admin token is required. */
-    private static Token checked(Token tokens, Token earlier) {
+    private static Token checked(Tokens tokens, Tokens earlier) {
         tokens.requireWhole(earlier);
         if (!tokens.unrestricted().isEmpty()) return tokens;
         throw new IllegalArgumentException(
@@ -39,7 +39,7 @@ public final class CurrentTokens {
      * was read twice, because a file that is being written may lack its last lines.
      */
     public boolean reload() {
-        Token before = lastRead;
+        Tokens before = lastRead;
         lastRead = read().orElse(current);
         boolean changed = !lastRead.hasSameLines(current);
         if (changed && !lastRead.hasSameLines(before)) return false;
@@ -49,10 +49,10 @@ public final class CurrentTokens {
         return changed;
     }
 
-    private Optional<Token> read() {
+    private Optional<Tokens> read() {
         if (current.file().isEmpty()) return Optional.empty();
         try {
-            Token read = checked(Token.read(current.file().get()), current);
+            Tokens read = checked(Tokens.read(current.file().get()), current);
             lastError = "";
             return Optional.of(read);
         } catch (IllegalArgumentException e) {

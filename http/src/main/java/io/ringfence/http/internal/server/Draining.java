@@ -1,6 +1,5 @@
 package io.ringfence.http.internal.server;
 
-import io.ringfence.http.OperatedGroup;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,7 +2,6 @@ package io.ringfence.http.internal.server;
 
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.ringfence.http.NodeMetrics;
 import io.ringfence.http.internal.message.ClientMemory;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;

@@ -1,8 +1,6 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
-import io.ringfence.http.HttpListening;
-import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.persistence.StartupException;
 import java.net.InetAddress;
@@ -19,11 +17,11 @@ public final class Exposure {
      * @param address to which the server is about to bind
      * @throws StartupException if other machines could use the server without a secret
      */
-    public static void check(Config config, HttpListening listening, InetAddress address) {
+    public static void check(Config config, Listening listening, InetAddress address) {
         if (address.isLoopbackAddress() || config.getBoolean(ClusterPort.TRUSTED)) return;
         String place = listening.host() + ":" + listening.port();
         if (listening.token().isEmpty()
-                && listening.tls().filter(ServerTls::requiresClientCertificate).isEmpty()) {
+                && listening.tls().filter(tls -> tls.engine().getNeedClientAuth()).isEmpty()) {
             throw new StartupException(
                     "HTTP does not listen at "
                             + place

@@ -1,9 +1,9 @@
 package io.ringfence.http.internal.server;
 
-import io.ringfence.http.Token;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Account;
+import io.ringfence.http.internal.token.Tokens;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +27,7 @@ public record Guard(Optional<CurrentTokens> tokens, Set<String> hidden) {
         if (tokens.isEmpty() || open) {
             return Caller.anonymous(group, tokens.isEmpty() && !hidden.contains(group));
         }
-        Token current = tokens.get().get();
+        Tokens current = tokens.get().get();
         String presented =
                 bearerToken(request.headers("Authorization"))
                         .orElseThrow(

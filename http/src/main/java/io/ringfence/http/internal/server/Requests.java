@@ -3,7 +3,6 @@ package io.ringfence.http.internal.server;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.api.Consistency;
-import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.protocol.EntryId;

@@ -13,28 +13,6 @@ class ConnectionSettingsTest {
     }
 
     @Test
-    void legacySettingNamesApply() {
-        String earlier =
-                """
-                ringfence.http.actor-system.akka.http.server {
-                  idle-timeout = infinite, linger-timeout = 2 s, max-connections = 7, backlog = 8
-                  parsing.max-uri-length = 9k, server-header = mine
-                }
-                ringfence.http.client-memory = 1 MiB
-                """;
-        assertThat(of(earlier))
-                .isEqualTo(
-                        new ConnectionSettings(
-                                Duration.ofDays(20),
-                                Duration.ofSeconds(2),
-                                7,
-                                8,
-                                9 * 1024,
-                                "mine",
-                                1 << 20));
-    }
-
-    @Test
     void clientMemoryIsAShareOfTheBudgetUnlessItWasRaised() {
         String budget = "ringfence.heap.budget = 100 MiB\n";
         assertThat(of(budget).memoryBytesMax()).isEqualTo(12 << 20);
@@ -43,7 +21,7 @@ class ConnectionSettingsTest {
     }
 
     @Test
-    void currentSettingNamesApply() {
+    void theSettingsApply() {
         assertThat(of("ringfence.http.max-connections = 7").max()).isEqualTo(7);
         assertThat(of("").idle()).isEqualTo(Duration.ofSeconds(75));
     }

@@ -1,4 +1,4 @@
-package io.ringfence.http.tls;
+package io.ringfence.http.internal.pem;
 
 import akka.pki.pem.DERPrivateKeyLoader;
 import akka.pki.pem.PEMDecoder;
@@ -23,13 +23,13 @@ import java.util.Collection;
 import java.util.List;
 
 /** Reads PEM files. An error names the file, and never shows its content. */
-final class Pem {
+public final class Pem {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
     private Pem() {}
 
     /** Returns at least one certificate. */
-    static List<X509Certificate> certificates(Path file) {
+    public static List<X509Certificate> certificates(Path file) {
         Collection<? extends Certificate> all;
         try {
             all =
@@ -42,7 +42,7 @@ final class Pem {
         return all.stream().map(X509Certificate.class::cast).toList();
     }
 
-    static PrivateKey privateKey(Path file) {
+    public static PrivateKey privateKey(Path file) {
         String text = new String(bytes(file), StandardCharsets.US_ASCII);
         try {
             DERData key = PEMDecoder.decode(text);

@@ -1,4 +1,4 @@
-package io.ringfence.http.tls;
+package io.ringfence.http.internal.pem;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,18 +14,15 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509KeyManager;
 
 /** Creates the JDK's SSL contexts. */
-public final class Tls {
-    private Tls() {}
+public final class SslContexts {
+    private SslContexts() {}
 
     /**
-     * Reads the files once.
-     *
-     * @param own the certificate and key to present, if any
+     * @param identity the certificate and key to present, if any
      * @param authorities the trusted CA certificates; empty for the JVM's defaults
      * @throws TlsException if a file is unreadable or invalid
      */
-    public static SSLContext context(Optional<PemFiles> own, Optional<Path> authorities) {
-        Optional<Identity> identity = own.map(Identity::read);
+    public static SSLContext of(Optional<Identity> identity, Optional<Path> authorities) {
         Optional<List<X509Certificate>> trusted = authorities.map(Pem::certificates);
         try {
             KeyManager[] keys = identity.isPresent() ? identity.get().keyManagers() : null;
@@ -38,9 +35,9 @@ public final class Tls {
         }
     }
 
-    static X509KeyManager keyManager(PemFiles own) {
+    public static X509KeyManager keyManager(Identity own) {
         try {
-            return (X509KeyManager) Identity.read(own).keyManagers()[0];
+            return (X509KeyManager) own.keyManagers()[0];
         } catch (GeneralSecurityException | IOException e) {
             throw new TlsException("TLS cannot be set up: " + e.getMessage(), e);
         }

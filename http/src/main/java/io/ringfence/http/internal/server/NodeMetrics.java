@@ -1,4 +1,4 @@
-package io.ringfence.http;
+package io.ringfence.http.internal.server;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -102,23 +102,11 @@ public final class NodeMetrics implements AutoCloseable {
         state.set(ofReplica::state);
     }
 
-    /**
-     * Like {@link #counts(KeyExpiry)}, but leases are counted by the local wall clock. After a step
-     * of the replicated clock, the count is too low.
-     */
-    public void counts(Supplier<Optional<Suite.State>> ofReplica) {
-        steadyMillis = System::currentTimeMillis;
-        state.set(ofReplica);
-    }
-
     /** Measures the disk that holds the directory. */
     public void disk(Path directory) {
         new DiskSpaceMetrics(directory.toFile()).bindTo(registry);
     }
 
-    /**
-     * @hidden
-     */
     public void clientMemory(ClientMemory memory) {
         Gauge.builder("ringfence.http.client.memory", memory::bytes)
                 .baseUnit("bytes")
@@ -144,8 +132,6 @@ public final class NodeMetrics implements AutoCloseable {
 
     /**
      * All metrics, in the Prometheus text format 0.0.4.
-     *
-     * @hidden
      */
     public String text() {
         return registry.scrape();
@@ -155,7 +141,6 @@ public final class NodeMetrics implements AutoCloseable {
      * Records a response.
      *
      * @param route the path pattern, which keeps the label's cardinality low
-     * @hidden
      */
     public void answered(String method, String route, int status, Duration took) {
         requests.computeIfAbsent(

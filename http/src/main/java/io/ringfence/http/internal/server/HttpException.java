@@ -1,4 +1,4 @@
-package io.ringfence.http;
+package io.ringfence.http.internal.server;
 
 import java.net.BindException;
 import java.nio.channels.UnresolvedAddressException;

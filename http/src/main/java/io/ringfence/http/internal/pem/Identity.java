@@ -1,4 +1,4 @@
-package io.ringfence.http.tls;
+package io.ringfence.http.internal.pem;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,27 +13,27 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 
 /** A certificate that is valid now, its chain, and its key. */
-record Identity(List<X509Certificate> chain, PrivateKey key) {
+public record Identity(List<X509Certificate> chain, PrivateKey key) {
     private static final char[] NO_SECRET = new char[0];
 
     /**
      * @throws TlsException if the files are unreadable, do not match, or are not currently valid
      */
-    static Identity read(PemFiles files) {
+    public static Identity read(Path certificate, Path key) {
         Identity read =
-                new Identity(Pem.certificates(files.certificate()), Pem.privateKey(files.key()));
-        requireValid(files.certificate(), read.certificate());
+                new Identity(Pem.certificates(certificate), Pem.privateKey(key));
+        requireValid(certificate, read.certificate());
         if (!read.keyMatchesCertificate()) {
             throw new TlsException(
                     "the key in "
-                            + files.key()
+                            + key
                             + " is not that of the certificate in "
-                            + files.certificate());
+                            + certificate);
         }
         return read;
     }
 
-    static void requireValid(Path file, X509Certificate certificate) {
+    public static void requireValid(Path file, X509Certificate certificate) {
         Instant now = Instant.now();
         Instant from = certificate.getNotBefore().toInstant();
         Instant until = certificate.getNotAfter().toInstant();
@@ -45,7 +45,7 @@ record Identity(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    X509Certificate certificate() {
+    public X509Certificate certificate() {
         return chain.get(0);
     }
 

@@ -1,14 +1,16 @@
-package io.ringfence.http.internal.routes;
+package io.ringfence.http;
 
 import com.typesafe.config.Config;
 import io.ringfence.HostedGroup;
 import io.ringfence.api.Codec;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.http.HttpSettings;
-import io.ringfence.http.WatchRoute;
 import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.routes.WatchFeed;
+import io.ringfence.http.internal.routes.WatchRoutes;
+import io.ringfence.http.internal.routes.WatchSlots;
 import io.ringfence.http.internal.server.Access;
-import io.ringfence.http.internal.server.CurrentGroup;
+import io.ringfence.http.internal.server.HttpSettings;
+import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.token.Right;
@@ -18,18 +20,18 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Adds the watches of an application's own state machines to a running server. Thread-safe. */
-public final class MachineWatches {
+final class MachineWatches {
     private final HttpSettings settings;
     private final WatchSlots slots;
     private final Map<HostedGroup<?, ?>, Routes> routes;
 
-    public MachineWatches(Config config, Map<HostedGroup<?, ?>, Routes> routes) {
+    MachineWatches(Config config, Map<HostedGroup<?, ?>, Routes> routes) {
         this.settings = HttpSettings.of(config);
         this.slots = new WatchSlots(config.getInt("ringfence.http.watches"));
-        this.routes = Map.copyOf(routes);
+        this.routes = routes;
     }
 
-    public synchronized <C, R> void add(WatchRoute<C, R> route) {
+    synchronized <C, R> void add(WatchRoute<C, R> route) {
         String path = "/v1/watch/" + route.name();
         Routes own = routes.get(route.group());
         if (own == null) {
@@ -41,9 +43,9 @@ public final class MachineWatches {
                     "the group " + route.group().name() + " already has a watch at " + path);
         }
         WatchFeed<C, R> feed =
-                new WatchFeed.OfMachine<>(route, route.data().orElseGet(() -> json(route.group())));
+                new WatchFeed.OfMachine<>(request -> route.query().apply(request::query), route.data().orElseGet(() -> json(route.group())));
         WatchRoutes<C, R> watches =
-                new WatchRoutes<>(settings, CurrentGroup.of(route.group(), false), feed, slots);
+                new WatchRoutes<>(settings, OperatedGroup.of(route.group(), false), feed, slots);
         own.on(
                 "GET",
                 path,

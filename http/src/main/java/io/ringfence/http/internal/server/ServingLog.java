@@ -1,4 +1,4 @@
-package io.ringfence.http;
+package io.ringfence.http.internal.server;
 
 import io.ringfence.protocol.ServingState;
 import java.util.ArrayDeque;
@@ -8,8 +8,6 @@ import java.util.List;
 
 /**
  * The recent history of this node's serving state. Thread-safe.
- *
- * @hidden
  */
 public final class ServingLog {
     private static final int KEPT_MAX = 50;

@@ -1,4 +1,4 @@
-package io.ringfence.http;
+package io.ringfence.http.internal.server;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

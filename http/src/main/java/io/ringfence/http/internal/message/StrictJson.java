@@ -1,4 +1,4 @@
-package io.ringfence.http;
+package io.ringfence.http.internal.message;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 /**
- * Internal: parses users' JSON. It rejects duplicate keys and trailing content, which would
+ * Parses users' JSON. It rejects duplicate keys and trailing content, which would
  * otherwise be lost silently.
  */
 public final class StrictJson {

@@ -1,7 +1,11 @@
-package io.ringfence.http.tls;
+package io.ringfence.http.internal.tls;
 
 import com.typesafe.config.Config;
 import io.ringfence.api.internal.tls.ArteryTls;
+import io.ringfence.http.internal.pem.Identity;
+import io.ringfence.http.internal.pem.Pem;
+import io.ringfence.http.internal.pem.TlsException;
+import io.ringfence.http.tls.PemFiles;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
@@ -26,8 +30,6 @@ public final class PeerIdentity {
 
     /**
      * Checks the PEM files of an actor system, if it has any.
-     *
-     * @hidden
      */
     public static void check(Config config) {
         if (!ArteryTls.usesPemFiles(config)) return;
@@ -40,7 +42,7 @@ public final class PeerIdentity {
      * @throws TlsException if nodes could not connect to one another with these files
      */
     public static void check(PemFiles own, Path authority) {
-        Identity identity = Identity.read(own);
+        Identity identity = Identity.read(own.certificate(), own.key());
         X509Certificate issuer = Pem.certificates(authority).get(0);
         Identity.requireValid(authority, issuer);
         String file = own.certificate().toString();

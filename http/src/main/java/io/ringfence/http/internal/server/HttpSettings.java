@@ -1,4 +1,4 @@
-package io.ringfence.http;
+package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
@@ -30,8 +30,6 @@ public record HttpSettings(
 
     /**
      * For operator requests, which may have to wait until a replica has caught up.
-     *
-     * @hidden
      */
     public HttpSettings forOperators() {
         return new HttpSettings(

@@ -3,50 +3,57 @@ package io.ringfence.http.internal.server;
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
 import io.ringfence.api.internal.Internals;
-import io.ringfence.http.OperatedGroup;
-import io.ringfence.http.ServingLog;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.protocol.ServingState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Derives what the routes need from the current handle and serving state of a group. */
-public abstract class CurrentGroup<C, R> implements OperatedGroup<C, R> {
+/** A group as the HTTP server uses it, whatever its state machine. Thread-safe. */
+public final class OperatedGroup<C, R> {
     private final ServingLog log = new ServingLog();
+    private final Supplier<Optional<GroupHandle<C, R>>> up;
+    private final Supplier<ServingState> serving;
     private final boolean rejectsWhileJoining;
 
     /** The last handle that has known a leader. */
     private volatile Optional<GroupHandle<C, R>> joined = Optional.empty();
 
-    protected CurrentGroup(boolean rejectsWhileJoining) {
-        this.rejectsWhileJoining = rejectsWhileJoining;
-    }
-
     /**
      * @param rejectsWhileJoining whether requests for the leader are rejected until the node has
      *     known one, instead of waiting
      */
-    public static <C, R> CurrentGroup<C, R> of(
-            HostedGroup<C, R> group, boolean rejectsWhileJoining) {
-        CurrentGroup<C, R> current =
-                new CurrentGroup<>(rejectsWhileJoining) {
-                    @Override
-                    public Optional<GroupHandle<C, R>> up() {
-                        return Internals.of(group).current();
-                    }
-
-                    @Override
-                    public ServingState serving() {
-                        return group.serving();
-                    }
-                };
-        group.followServing(current::changed);
-        current.changed(group.serving());
-        return current;
+    public OperatedGroup(
+            Supplier<Optional<GroupHandle<C, R>>> up,
+            Supplier<ServingState> serving,
+            boolean rejectsWhileJoining) {
+        this.up = up;
+        this.serving = serving;
+        this.rejectsWhileJoining = rejectsWhileJoining;
     }
 
-    @Override
+    /** Follows the serving state of a host's group. */
+    public static <C, R> OperatedGroup<C, R> of(
+            HostedGroup<C, R> group, boolean rejectsWhileJoining) {
+        var operated = new OperatedGroup<C, R>(Internals.of(group)::current, group::serving, rejectsWhileJoining);
+        group.followServing(operated::changed);
+        operated.changed(group.serving());
+        return operated;
+    }
+
+    /** Empty while the node has no actor system. */
+    public Optional<GroupHandle<C, R>> up() {
+        return up.get();
+    }
+
+    public ServingState serving() {
+        return serving.get();
+    }
+
+    /**
+     * @throws Refusal 503 while the node has no actor system
+     */
     public GroupHandle<C, R> handle() {
         return up().orElseThrow(() -> new Refusal(Problem.notServing(whyDown())));
     }
@@ -58,10 +65,11 @@ public abstract class CurrentGroup<C, R> implements OperatedGroup<C, R> {
     }
 
     /**
-     * A node that has just started knows no leader yet, but other nodes do, so it rejects the
-     * request at once and the client tries one of them.
+     * For requests that need the leader. A node that has just started knows no leader yet, but
+     * other nodes do, so it rejects the request at once and the client tries one of them.
+     *
+     * @throws Refusal 503 while the node has no actor system, or is still joining its cluster
      */
-    @Override
     public GroupHandle<C, R> toLeader() {
         GroupHandle<C, R> handle = handle();
         if (!rejectsWhileJoining || handle.equals(joined.orElse(null))) return handle;
@@ -72,18 +80,18 @@ public abstract class CurrentGroup<C, R> implements OperatedGroup<C, R> {
         return handle;
     }
 
-    /** The node knows a leader. From now on requests wait when there is none. */
+    /** The node knows a leader. Later requests wait when there is none. */
     public void leaderKnown() {
         joined = up();
     }
 
     /** Records a change of the group's serving state, as this node sees it. */
-    public void changed(ServingState serving) {
-        if (serving instanceof ServingState.Serving) leaderKnown();
+    public void changed(ServingState state) {
+        if (state instanceof ServingState.Serving) leaderKnown();
         log.note(serving());
     }
 
-    @Override
+    /** The recent changes of the serving state, oldest first. */
     public List<ServingLog.Change> history() {
         log.note(serving());
         return log.changes();

@@ -1,34 +1,8 @@
-package io.ringfence.http;
+package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
 import io.ringfence.HostedGroup;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.http.internal.message.Problem;
-import io.ringfence.http.internal.message.Response;
-import io.ringfence.http.internal.routes.EntityRoutes;
-import io.ringfence.http.internal.routes.GroupRoutes;
-import io.ringfence.http.internal.routes.InitRoute;
-import io.ringfence.http.internal.routes.InspectorRoutes;
-import io.ringfence.http.internal.routes.PartitionRoutes;
-import io.ringfence.http.internal.routes.PartitionSite;
-import io.ringfence.http.internal.routes.PartitionTransferRoutes;
-import io.ringfence.http.internal.server.Access;
-import io.ringfence.http.internal.server.BrowserGuard;
-import io.ringfence.http.internal.server.ConnectionSettings;
-import io.ringfence.http.internal.server.Connections;
-import io.ringfence.http.internal.server.CurrentGroup;
-import io.ringfence.http.internal.server.CurrentTokens;
-import io.ringfence.http.internal.server.Dispatcher;
-import io.ringfence.http.internal.server.Draining;
-import io.ringfence.http.internal.server.Exchanges;
-import io.ringfence.http.internal.server.Exposure;
-import io.ringfence.http.internal.server.GroupPaths;
-import io.ringfence.http.internal.server.Guard;
-import io.ringfence.http.internal.server.Routes;
-import io.ringfence.http.internal.server.Site;
-import io.ringfence.http.internal.server.TlsEngines;
-import io.ringfence.http.internal.status.NodeReadinessRoutes;
-import io.ringfence.http.internal.status.StatusRoutes;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.machines.Suite;
@@ -62,9 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Internal: an HTTP server on its own thread. It outlives the actor system of a downed node, so
- * that clients get an error response instead of a closed port. Applications use {@link
- * OperatorHttp}.
+ * An HTTP server on its own thread. It outlives the actor system of a downed node, so that clients
+ * get an error response instead of a closed port.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -83,7 +56,7 @@ public final class HttpServer implements AutoCloseable {
     private HttpServer(
             Vertx vertx,
             io.vertx.core.http.HttpServer server,
-            HttpListening listening,
+            Listening listening,
             Draining draining) {
         this.vertx = vertx;
         this.server = server;
@@ -93,141 +66,19 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Starts the server of a standalone node, and blocks until its port is bound.
+     * Starts the server, and blocks until its port is bound.
      *
-     * @throws HttpException if the port cannot be bound
-     * @deprecated use {@link OperatorHttp}
-     */
-    @Deprecated
-    public static HttpServer start(
-            Config config, HttpListening listening, LiveGroup group, NodeMetrics metrics) {
-        Routes routes =
-                GroupRoutes.forOperators(
-                        HttpSettings.of(config), "registry", group, List.of(), metrics);
-        GroupRoutes.addSuite(config, group, routes);
-        addDiscovery(group, routes);
-        return listen(
-                config, listening, new Served(routes, new Draining(group), Set.of()), metrics);
-    }
-
-    private static void addDiscovery(Peers peers, Routes routes) {
-        routes.on(
-                "GET",
-                Peers.PATH,
-                Access.OPEN,
-                request -> peers.seedNodes().thenApply(HttpServer::seedNodes));
-    }
-
-    private static Response seedNodes(Optional<byte[]> json) {
-        return json.map(bytes -> Response.of(200, "application/json", bytes))
-                .orElseGet(
-                        () ->
-                                Problem.rejected(
-                                                404,
-                                                "this node does not use cluster discovery over"
-                                                        + " HTTP")
-                                        .response());
-    }
-
-    /**
-     * Starts a server for an application's own groups. A group that runs the built-in state machine
-     * also gets the routes for keys, leases and timestamps.
-     *
-     * @param groups at least one; paths without a group name refer to the first, except that
-     *     readiness covers all
-     */
-    public static HttpServer ofGroups(
-            Config config,
-            HttpListening listening,
-            List<HostedGroup<?, ?>> groups,
-            NodeMetrics metrics) {
-        return ofGroups(config, listening, groups, metrics, Optional.empty(), new HashMap<>());
-    }
-
-    /**
-     * @param peers present for the standalone server
-     * @param routesOf receives the routes of each group
-     */
-    static HttpServer ofGroups(
-            Config config,
-            HttpListening listening,
-            List<HostedGroup<?, ?>> groups,
-            NodeMetrics metrics,
-            Optional<Peers> peers,
-            Map<HostedGroup<?, ?>, Routes> routesOf) {
-        List<String> names = groups.stream().map(HostedGroup::name).sorted().toList();
-        HttpSettings settings = HttpSettings.of(config);
-        Map<String, OperatedGroup<?, ?>> operated = new LinkedHashMap<>();
-        Map<String, Site> all = new TreeMap<>();
-        for (HostedGroup<?, ?> group : groups) {
-            OperatedGroup<?, ?> each = CurrentGroup.of(group, peers.isPresent());
-            operated.put(group.name(), each);
-            Routes routes = new Routes(group.name());
-            GroupRoutes.addOperators(
-                    settings,
-                    each,
-                    new StatusRoutes(each, names, group.partitions()),
-                    metrics,
-                    routes);
-            group.partitions()
-                    .ifPresent(
-                            hosted -> {
-                                new PartitionRoutes(settings, group.name(), hosted).addTo(routes);
-                                new InspectorRoutes(settings, group.name(), each, hosted)
-                                        .addTo(routes);
-                                new EntityRoutes(settings, hosted).addTo(routes);
-                                new PartitionTransferRoutes(settings, group).addTo(routes);
-                                NodeReadinessRoutes.addForPartitions(group, routes);
-                                Function<OperatedGroup<?, ?>, Routes> assembling =
-                                        partition ->
-                                                GroupRoutes.forOperators(
-                                                        settings,
-                                                        group.name(),
-                                                        partition,
-                                                        names,
-                                                        metrics);
-                                for (int p = 0; p < hosted.count(); p++) {
-                                    all.put(
-                                            Partition.name(group.name(), p),
-                                            new PartitionSite(group.name(), hosted, p, assembling));
-                                }
-                            });
-            if (Suite.isMachine(group.machine())) {
-                GroupRoutes.addSuite(config, asSuite(each), routes);
-            }
-            peers.ifPresent(present -> addDiscovery(present, routes));
-            all.put(group.name(), routes);
-            routesOf.put(group, routes);
-        }
-        String first = groups.get(0).name();
-        Routes node = NodeReadinessRoutes.of(groups);
-        if (groups.size() > 1) new InitRoute(settings, operated).addTo(node);
-        Site site = new GroupPaths(all, node, first);
-        Served served = new Served(site, new Draining(operated.get(first)), hidden(config, groups));
-        return listen(config, listening, served, metrics);
-    }
-
-    /** The built-in state machine has routes for all its data, so it has nothing to hide. */
-    private static Set<String> hidden(Config config, List<HostedGroup<?, ?>> groups) {
-        if (config.getBoolean("ringfence.inspector")) return Set.of();
-        return groups.stream()
-                .filter(group -> !Suite.isMachine(group.machine()))
-                .map(HostedGroup::name)
-                .collect(Collectors.toSet());
-    }
-
-    /**
+     * @param first while this group is down, each response closes its connection
      * @param hidden see {@link Guard}
+     * @throws HttpException if the port cannot be bound
      */
-    private record Served(Site site, Draining draining, Set<String> hidden) {}
-
-    @SuppressWarnings("unchecked") // the caller checked the state machine
-    private static OperatedGroup<SuiteCommand, SuiteReply> asSuite(OperatedGroup<?, ?> group) {
-        return (OperatedGroup<SuiteCommand, SuiteReply>) group;
-    }
-
-    private static HttpServer listen(
-            Config config, HttpListening listening, Served served, NodeMetrics metrics) {
+    public static HttpServer listen(
+            Config config,
+            Listening listening,
+            Site site,
+            OperatedGroup<?, ?> first,
+            Set<String> hidden,
+            NodeMetrics metrics) {
         InetSocketAddress address = new InetSocketAddress(listening.host(), listening.port());
         if (address.isUnresolved()) throw failure(listening, new UnresolvedAddressException());
         Exposure.check(config, listening, address.getAddress());
@@ -235,16 +86,17 @@ public final class HttpServer implements AutoCloseable {
         Optional<CurrentTokens> tokens = tokens(listening);
         Dispatcher dispatcher =
                 new Dispatcher(
-                        new Guard(tokens, served.hidden()), BrowserGuard.of(config, listening));
+                        new Guard(tokens, hidden), BrowserGuard.of(config, listening));
         Duration reload = config.getDuration("ringfence.http.token-reload");
+        Draining draining = new Draining(first);
         Vertx vertx = Vertx.vertx(singleThreadOptions());
         Connections connections = new Connections(vertx, settings.max());
         Exchanges exchanges =
                 new Exchanges(
                         vertx,
-                        served.site(),
+                        site,
                         dispatcher,
-                        served.draining(),
+                        draining,
                         metrics,
                         connections,
                         settings);
@@ -259,7 +111,7 @@ public final class HttpServer implements AutoCloseable {
                         .exceptionHandler(e -> LOG.debug("a connection failed", e));
         try {
             await(server.listen(SocketAddress.inetSocketAddress(address)), START);
-            return new HttpServer(vertx, server, listening, served.draining());
+            return new HttpServer(vertx, server, listening, draining);
         } catch (InterruptedException e) {
             vertx.close();
             Thread.currentThread().interrupt();
@@ -271,7 +123,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private static void watchCertificate(
-            Vertx vertx, HttpListening listening, NodeMetrics metrics) {
+            Vertx vertx, Listening listening, NodeMetrics metrics) {
         var expiry =
                 new CertificateExpiry(
                         listening.tls().map(ServerTls::certificate).stream().toList());
@@ -282,7 +134,7 @@ public final class HttpServer implements AutoCloseable {
                 timer -> vertx.executeBlocking(Executors.callable(expiry::warnIfNear)));
     }
 
-    private static Optional<CurrentTokens> tokens(HttpListening listening) {
+    private static Optional<CurrentTokens> tokens(Listening listening) {
         try {
             return listening.token().map(CurrentTokens::new);
         } catch (IllegalArgumentException e) {
@@ -310,7 +162,7 @@ public final class HttpServer implements AutoCloseable {
         return done.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static HttpException failure(HttpListening listening, Throwable cause) {
+    private static HttpException failure(Listening listening, Throwable cause) {
         return new HttpException(listening.host(), listening.port(), cause);
     }
 
@@ -330,7 +182,7 @@ public final class HttpServer implements AutoCloseable {
                                 .setFileCachingEnabled(false));
     }
 
-    private static HttpServerOptions options(ConnectionSettings settings, HttpListening listening) {
+    private static HttpServerOptions options(ConnectionSettings settings, Listening listening) {
         HttpServerOptions options = new HttpServerOptions();
         options.setAcceptBacklog(settings.backlog())
                 .setIdleTimeout(Math.toIntExact(settings.idle().toMillis()))
