@@ -2,6 +2,7 @@ package io.ringfence.fence;
 
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Term;
@@ -93,12 +94,6 @@ public final class TermFenceTable {
     }
 
     private boolean raise(Connection connection, Term from, Term to) throws SQLException {
-        try (PreparedStatement raise =
-                connection.prepareStatement(RAISE.formatted(table.table()))) {
-            raise.setLong(1, to.value());
-            raise.setString(2, name);
-            raise.setLong(3, from.value());
-            return raise.executeUpdate() > 0;
-        }
+        return Sql.update(connection, RAISE.formatted(table.table()), to.value(), name, from.value()) > 0;
     }
 }

@@ -2,6 +2,7 @@ package io.ringfence.fence;
 
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.TokenFence;
@@ -92,25 +93,14 @@ public final class TokenFenceTable {
     }
 
     private boolean raise(Connection connection, EntryId token) throws SQLException {
-        try (PreparedStatement raise =
-                connection.prepareStatement(RAISE.formatted(table.table()))) {
-            raise.setLong(1, token.epoch().value());
-            raise.setLong(2, token.index().value());
-            raise.setString(3, name);
-            raise.setLong(4, token.epoch().value());
-            raise.setLong(5, token.index().value());
-            return raise.executeUpdate() > 0;
-        }
+        long epoch = token.epoch().value();
+long index = token.index().value();
+return Sql.update(connection, RAISE.formatted(table.table()), epoch, index, name, epoch, index) > 0;
     }
 
     private EntryId highest(Connection connection) throws SQLException {
-        try (PreparedStatement highest =
-                connection.prepareStatement(HIGHEST.formatted(table.table()))) {
-            highest.setString(1, name);
-            try (ResultSet row = highest.executeQuery()) {
-                if (row.next()) return EntryId.of(row.getLong(1), row.getLong(2));
-            }
-        }
-        throw new SQLException("the token fence " + name + " is missing, so its token is unknown");
+        Sql.Row<EntryId> reader = row -> EntryId.of(row.getLong(1), row.getLong(2));
+String missing = "the token fence " + name + " is missing, so its token is unknown";
+return Sql.first(connection, reader, HIGHEST.formatted(table.table()), name).orElseThrow(() -> new SQLException(missing));
     }
 }

@@ -59,11 +59,7 @@ public record FenceTable(
 
     private void create(Connection connection) throws SQLException {
         SearchPath.lockSchema(connection, LOCK);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(
-                    "CREATE TABLE IF NOT EXISTS %s (name VARCHAR(255) PRIMARY KEY, %s, %s)"
-                            .formatted(table, columns, SearchPath.CREATOR));
-        }
+        Sql.execute(connection, "CREATE TABLE IF NOT EXISTS %s (name VARCHAR(255) PRIMARY KEY, %s, %s)".formatted(table, columns, SearchPath.CREATOR));
     }
 
     private void insert(Connection connection, String name) throws SQLException {
@@ -72,11 +68,7 @@ public record FenceTable(
                 ("INSERT INTO %s SELECT ?, %s WHERE NOT EXISTS (SELECT FROM %s WHERE name = ?)"
                                 + " ON CONFLICT DO NOTHING")
                         .formatted(table, first, table);
-        try (PreparedStatement row = connection.prepareStatement(insert)) {
-            row.setString(1, name);
-            row.setString(2, name);
-            row.executeUpdate();
-        }
+        Sql.update(connection, insert, name, name);
     }
 
     /** Runs statements that only read, and that set their own query timeout. */
@@ -101,9 +93,7 @@ public record FenceTable(
      * party sets the network timeout.
      */
     public <T> T within(Connection connection, Work<T> work) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(SETTINGS + timeouts.settings());
-        }
+        Sql.execute(connection, SETTINGS + timeouts.settings());
         return work.on(connection);
     }
 

@@ -57,9 +57,7 @@ public record RowLock(FenceTable table, String row, String contenders, long majo
      * @throws SQLException also if another session keeps the row locked
      */
     public <T> T acquire(Connection connection, FenceTable.Work<T> locking) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(PUBLISH.formatted(key(), rank()));
-        }
+        Sql.execute(connection, PUBLISH.formatted(key(), rank()));
         for (int attempt = 1; ; attempt++) {
             Savepoint before = connection.setSavepoint();
             try {
@@ -87,29 +85,21 @@ public record RowLock(FenceTable table, String row, String contenders, long majo
         String own =
                 "SELECT format('SET LOCAL statement_timeout = %L; SET LOCAL lock_timeout = %L',"
                         + " current_setting('statement_timeout'), current_setting('lock_timeout'))";
-        try (Statement statement = connection.createStatement()) {
-            String restore;
-            try (ResultSet found = statement.executeQuery(own)) {
-                found.next();
-                restore = found.getString(1);
-            }
-            statement.execute(table.timeouts().settings());
-            // After an exception the transaction has failed, and its rollback restores them.
-            T result = acquire(connection, locking);
-            statement.execute(restore);
-            return result;
-        }
+        String restore = Sql.one(connection, found -> found.getString(1), own);
+Sql.execute(connection, table.timeouts().settings());
+// After an exception the transaction has failed, and its rollback restores them.
+T result = acquire(connection, locking);
+Sql.execute(connection, restore);
+return result;
     }
 
     private void endPredecessors(Connection connection) throws SQLException {
         long stalledMillis = table.timeouts().lockMillis() / 2;
         String query = END_PREDECESSORS.formatted(key(), rank(), table.table(), stalledMillis);
-        try (Statement statement = connection.createStatement();
-                PreparedStatement end = connection.prepareStatement(query)) {
-            statement.execute("SELECT pg_stat_clear_snapshot()");
-            end.setString(1, row);
-            end.execute();
-        } catch (SQLException e) {
+        try {
+Sql.execute(connection, "SELECT pg_stat_clear_snapshot()");
+Sql.query(connection, ended -> true, query, row);
+} catch (SQLException e) {
             if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) throw e;
             throw locked(
                     "this user may not end it. Use one database user on all nodes, or grant"

@@ -50,7 +50,7 @@ public record SearchPath(String own, boolean mayCreate, List<String> found) {
 
         /** Whether the table may have further rows of this service. */
         default boolean hasOthers(Connection sql, String table) throws SQLException {
-            return finds(
+            return Sql.finds(
                     sql, "SELECT FROM " + table + " t WHERE " + CREATED_HERE + " IS NOT FALSE");
         }
     }
@@ -101,24 +101,13 @@ public record SearchPath(String own, boolean mayCreate, List<String> found) {
     private boolean hasOwnRow(Connection sql, String table, String row, Rows rows)
             throws SQLException {
         String query = "SELECT FROM " + table + " t WHERE name = ?";
-        if (table.equals(own)) return finds(sql, query, row);
-        if (finds(sql, query + " AND " + CREATED_HERE, row)) return true;
+        if (table.equals(own)) return Sql.finds(sql, query, row);
+        if (Sql.finds(sql, query + " AND " + CREATED_HERE, row)) return true;
         Owner owner = rows.owner(table);
         if (owner != Owner.UNKNOWN) return owner == Owner.THIS;
         // An earlier build has never looked beyond the first table.
         return table.equals(found.get(0))
-                && finds(sql, query + " AND " + CREATED_HERE + " IS NULL", row);
-    }
-
-    /** Whether the query, which has no limit, returns a row. */
-    public static boolean finds(Connection sql, String query, String... parameters)
-            throws SQLException {
-        try (PreparedStatement statement = sql.prepareStatement(query + " LIMIT 1")) {
-            for (int i = 0; i < parameters.length; i++) statement.setString(i + 1, parameters[i]);
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next();
-            }
-        }
+                && Sql.finds(sql, query + " AND " + CREATED_HERE + " IS NULL", row);
     }
 
     /**
@@ -131,6 +120,6 @@ public record SearchPath(String own, boolean mayCreate, List<String> found) {
         String locks =
                 "SELECT pg_advisory_xact_lock_shared(%1$s),"
                         + " pg_advisory_xact_lock(%1$s # hashtextextended(current_schema(), 0))";
-        finds(sql, locks.formatted(key));
+        Sql.finds(sql, locks.formatted(key));
     }
 }

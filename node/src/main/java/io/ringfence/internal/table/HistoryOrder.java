@@ -1,6 +1,7 @@
 package io.ringfence.internal.table;
 
 import io.ringfence.fence.internal.SearchPath;
+import io.ringfence.fence.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;

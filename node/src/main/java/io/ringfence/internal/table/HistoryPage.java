@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
@@ -143,8 +144,7 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
                     }
                     return states;
                 };
-        return Sql.query(sql, reader, query, key, id, key, id, key).stream()
-                .findAny()
+        return Sql.first(sql, reader, query, key, id, key, id, key)
                 .orElseGet(JSON::objectNode);
     }
 

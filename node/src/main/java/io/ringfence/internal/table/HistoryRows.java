@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.fence.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -101,17 +101,12 @@ final class PartitionReader {
             throws InterruptedException {
         Applied now = applied(token);
         EntryId origin = now.founding().origin();
-        return new TableClaim(
-                now.founding().group().toString(),
-                partition.number(),
-                partition.count(),
-                writer,
-                history,
-                Progress.at(now.log().base(), now.log().origin().stampMillis()),
-                Progress.at(now.at(), now.log().stampAt(now.at().index())),
-                origin,
-                Handover.of(shared.effects().pending(), origin, "").isPresent(),
-                accepted);
+        String owner = now.founding().group().toString();
+        boolean handedOver = Handover.of(shared.effects().pending(), origin, "").isPresent();
+        var group = new TableClaim.Claimant(owner, partition.count(), origin, handedOver);
+        Progress base = Progress.at(now.log().base(), now.log().origin().stampMillis());
+        Progress applied = Progress.at(now.at(), now.log().stampAt(now.at().index()));
+        return new TableClaim(group, new TableClaim.Span(base, applied), writer, history, accepted);
     }
 
     /**

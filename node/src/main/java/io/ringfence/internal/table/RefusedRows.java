@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.fence.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -58,6 +58,7 @@ final class RowWriter<S> {
     private record Written(Batch batch, boolean setAside, boolean accepted) {}
 
     private final TableRows<S> rows;
+    private final StateWriter<S> states;
     private final RefusedRows refused;
     private final TablePositions positions;
     private final RowFormat<S> format;
@@ -74,6 +75,7 @@ final class RowWriter<S> {
             RowFormat<S> format,
             Locked locked) {
         this.rows = rows;
+        this.states = new StateWriter<>(rows.table());
         this.refused = refused;
         this.positions = positions;
         this.format = format;
@@ -176,7 +178,7 @@ final class RowWriter<S> {
         refused.addChanges(sql, changes.get(true));
         List<String> ids = rows.history().reserve(sql, history.get(true).size());
         refused.addHistory(sql, history.get(true), ids);
-        rows.write(sql, changes.get(false), () -> rows.history().insert(sql, history.get(false)));
+        states.write(sql, changes.get(false), () -> rows.history().insert(sql, history.get(false)));
         boolean setAside = !changes.get(true).isEmpty() || !history.get(true).isEmpty();
         Batch written = setAside ? batch.batch().refusing() : batch.batch();
         if (!written.to().equals(written.from())) positions.write(sql, written.to());
@@ -265,7 +267,7 @@ final class RowWriter<S> {
             if (each.id() == 0) changes.add(each.change(format));
             else history.add(each);
         }
-        rows.write(sql, changes, () -> rows.history().insertLate(sql, history));
+        states.write(sql, changes, () -> rows.history().insertLate(sql, history));
     }
 
     /** If the database refuses this too, the rows keep their own errors. */
@@ -276,7 +278,7 @@ final class RowWriter<S> {
         exchangeNanos = startNanos + FUTILE_SHARE * (System.nanoTime() - startNanos);
     }
 
-    private static boolean run(TableRows.Statements statements) throws SQLException {
+    private static boolean run(StateWriter.Statements statements) throws SQLException {
         statements.run();
         return true;
     }

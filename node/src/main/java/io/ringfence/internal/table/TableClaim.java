@@ -11,23 +11,26 @@ import java.util.Optional;
  * Decides where a partition's leader continues in a table (ADR 0082). It is made from the replica's
  * state before a transaction, so that the transaction holds no log.
  *
- * @param base the last entry that the log has dropped
- * @param applied the last entry that the replica has applied
- * @param origin the first entry of a restored or recovered group; otherwise {@code EntryId.ZERO}
- * @param handedOver whether the group started from a frozen backup
+ * @param history whether the table has a history
  * @param accepted whether an operator has accepted the position of another group
  */
-record TableClaim(
-        String owner,
-        int partition,
-        int partitions,
-        Writer writer,
-        boolean history,
-        Progress base,
-        Progress applied,
-        EntryId origin,
-        boolean handedOver,
-        boolean accepted) {
+record TableClaim(Claimant group, Span log, Writer writer, boolean history, boolean accepted) {
+    /**
+     * The partition's group.
+     *
+     * @param origin the first entry of a restored or recovered group; otherwise {@code EntryId.ZERO}
+     * @param handedOver whether the group started from a frozen backup
+     */
+    record Claimant(String owner, int partitions, EntryId origin, boolean handedOver) {}
+
+    /**
+     * The entries that the leader can read.
+     *
+     * @param base the last entry that the log has dropped
+     * @param applied the last entry that the replica has applied
+     */
+    record Span(Progress base, Progress applied) {}
+
     /**
      * The leader's release.
      *
@@ -57,13 +60,13 @@ record TableClaim(
     /** The positions of a table that has none. */
     TablePosition first(boolean isEmpty) {
         Start start = isEmpty ? Start.EMPTY : Start.UNKNOWN;
-        return new TablePosition(null, start, partitions, "", null, false, Progress.NONE, null);
+        return new TablePosition(null, start, group.partitions(), "", null, false, Progress.NONE, null);
     }
 
     /** Whether {@link #resume} can take that position. */
     boolean mayTake(TablePosition found) {
-        return found.partitions() == partitions
-                && (found.owner() == null || found.owner().equals(owner));
+        return found.partitions() == group.partitions()
+                && (found.owner() == null || found.owner().equals(group.owner()));
     }
 
     /**
@@ -80,7 +83,7 @@ record TableClaim(
         // Any former partition may have had keys of this one.
         String common = others.stream().allMatch(this::hasThisLayout) ? writer.layout() : "";
         boolean recorded = others.stream().allMatch(TablePosition::history);
-        return new TablePosition(null, start, partitions, common, null, recorded, oldest, null);
+        return new TablePosition(null, start, group.partitions(), common, null, recorded, oldest, null);
     }
 
     private boolean hasThisLayout(TablePosition other) {
@@ -89,7 +92,7 @@ record TableClaim(
     }
 
     private Start takeOver(Collection<TablePosition> others) {
-        if (handedOver && others.stream().allMatch(this::endedWithTheBackup)) {
+        if (group.handedOver() && others.stream().allMatch(this::endedWithTheBackup)) {
             return Start.HANDED_OVER;
         }
         if (accepted) return Start.UNKNOWN;
@@ -98,15 +101,15 @@ record TableClaim(
 
     /** Only the base has the time of the backup, and only until the log is compacted. */
     private boolean endedWithTheBackup(TablePosition other) {
-        return base.index() == origin.index().value()
+        return log.base().index() == group.origin().index().value()
                 && other.progress().frozen()
                 && (other.refill() == null || other.refill().converts())
-                && other.entry().compareTo(origin) < 0
-                && other.progress().changedMillis() <= base.stampMillis();
+                && other.entry().compareTo(group.origin()) < 0
+                && other.progress().changedMillis() <= log.base().stampMillis();
     }
 
     Foreign foreign() {
-        if (origin.equals(EntryId.ZERO)) {
+        if (group.origin().equals(EntryId.ZERO)) {
             return new Foreign(
                     "foreign",
                     "the table was written by another group. Stop that group, or give it a database"
@@ -122,33 +125,33 @@ record TableClaim(
     Resumed resume(TablePosition found) {
         TablePosition own =
                 new TablePosition(
-                        owner,
+                        group.owner(),
                         null,
-                        partitions,
+                        group.partitions(),
                         writer.layout(),
                         writer.code(),
                         history,
                         found.progress(),
                         found.refill());
         if (found.start() == Start.EMPTY) {
-            if (base.index() == 0) return new Resumed(own, Optional.empty());
+            if (log.base().index() == 0) return new Resumed(own, Optional.empty());
             return new Resumed(
-                    own.with(base, null).refilling(false, base.index(), 0), Optional.of(0L));
+                    own.with(log.base(), null).refilling(false, log.base().index(), 0), Optional.of(0L));
         }
         long sinceMillis = found.history() ? found.progress().stampMillis() : 0;
         if (found.start() == Start.HANDED_OVER) {
-            own = own.with(Progress.at(origin, base.stampMillis()), Refill.CHECK);
+            own = own.with(Progress.at(group.origin(), log.base().stampMillis()), Refill.CHECK);
         }
         Optional<Long> startsHistory = found.history() ? Optional.empty() : Optional.of(0L);
-        boolean missed = found.start() == Start.UNKNOWN || own.progress().index() < base.index();
+        boolean missed = found.start() == Start.UNKNOWN || own.progress().index() < log.base().index();
         if (found.start() == null && !missed) {
             return new Resumed(afterRelease(found, own), startsHistory);
         }
         if (!own.layout().equals(found.layout())) own = own.refilling(true, 0, 0);
         if (!missed) return new Resumed(own, startsHistory);
         return new Resumed(
-                own.with(applied, own.refill())
-                        .refilling(false, applied.index(), applied.stampMillis()),
+                own.with(log.applied(), own.refill())
+                        .refilling(false, log.applied().index(), log.applied().stampMillis()),
                 Optional.of(sinceMillis));
     }
 

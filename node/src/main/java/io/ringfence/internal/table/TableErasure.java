@@ -2,6 +2,7 @@ package io.ringfence.internal.table;
 
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.persistence.postgres.PlannerStatistics;
 import io.ringfence.protocol.EntryId;

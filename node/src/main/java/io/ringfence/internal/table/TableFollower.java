@@ -80,6 +80,7 @@ final class TableFollower<S> {
     private TablePositions positions;
 
     private TableRows<S> rows;
+    private TableSchema schema;
     private RowWriter<S> writer;
 
     /** What the database has; null if it has to be read. */
@@ -168,7 +169,7 @@ final class TableFollower<S> {
         }
         if (found.start() == TablePosition.Start.UNKNOWN && !isStillLeading()) return;
         Optional<Integer> revision = format.revisionAt(found);
-        call("its columns", sql -> rows.addRevisions(sql, revision));
+        call("its columns", sql -> schema.addRevisions(sql, revision));
         TableClaim.Resumed resumed = claim.resume(found);
         TablePosition next = resume(stored.get(), found, resumed);
         if (next.refill() != null && !next.refill().equals(found.refill())) logRefill(found, next);
@@ -183,14 +184,15 @@ final class TableFollower<S> {
         TableDefinition<S> located = table.at(call("its schema", sql -> former.locate(sql, claim)));
         positions = former.of(located);
         rows = new TableRows<>(located, kind, partition.count());
+        schema = new TableSchema(located, rows.history());
         var refused = new RefusedRows(located, kind.name(), partition);
         writer = new RowWriter<>(rows, refused, positions, format, this::locked);
         return call(
                 "its position",
                 sql -> {
-                    positions.create(sql, rows);
-                    positions.prepare(sql, claim, rows);
-                    return lock(sql, claim.owner());
+                    positions.create(sql, schema);
+                    positions.prepare(sql, claim, schema);
+                    return lock(sql, claim.group().owner());
                 });
     }
 

@@ -2,6 +2,7 @@ package io.ringfence.internal.table;
 
 import io.ringfence.fence.internal.SearchPath;
 import io.ringfence.fence.internal.SearchPath.Owner;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,7 +30,7 @@ record TableNames(String states, String decisions, String positions) {
                     @Override
                     public boolean hasOthers(Connection same, String table) throws SQLException {
                         String query = "SELECT FROM " + table + " WHERE position ->> 'owner' = ?";
-                        return SearchPath.finds(same, query, claim.owner());
+                        return Sql.finds(same, query, claim.group().owner());
                     }
                 };
         return locate(sql, name, rows);
@@ -83,9 +84,9 @@ record TableNames(String states, String decisions, String positions) {
     private static Owner ownerOf(
             List<Optional<String>> owners, TableClaim claim, SearchPath states) {
         if (owners.isEmpty()) return Owner.UNKNOWN;
-        if (owners.contains(Optional.of(claim.owner()))) return Owner.THIS;
+        if (owners.contains(Optional.of(claim.group().owner()))) return Owner.THIS;
         if (owners.contains(Optional.empty())) return Owner.UNKNOWN;
-        boolean restored = !claim.origin().equals(EntryId.ZERO);
+        boolean restored = !claim.group().origin().equals(EntryId.ZERO);
         return restored && !states.found().isEmpty() ? Owner.UNKNOWN : Owner.OTHER;
     }
 
@@ -94,7 +95,7 @@ record TableNames(String states, String decisions, String positions) {
             throws SQLException {
         return states.hasOwn()
                 && !states.found().contains(beside(positions, states.own()))
-                && SearchPath.finds(sql, "SELECT FROM " + states.own());
+                && Sql.finds(sql, "SELECT FROM " + states.own());
     }
 
     static List<Optional<String>> owners(Connection sql, String positions, String name)

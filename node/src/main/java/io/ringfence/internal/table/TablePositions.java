@@ -9,6 +9,7 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
 import io.ringfence.fence.internal.SearchPath;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.outbox.internal.PoolShare;
 import io.ringfence.protocol.EntryId;
@@ -103,14 +104,14 @@ public final class TablePositions {
     }
 
     /** Creates the missing tables. A table of states that is new has no positions. */
-    void create(Connection sql, TableRows<?> rows) throws SQLException {
-        if (Sql.exists(sql, table.positions()) && rows.exist(sql)) return;
+    void create(Connection sql, TableSchema schema) throws SQLException {
+        if (Sql.exists(sql, table.positions()) && schema.exist(sql)) return;
         serialize(sql);
         if (!Sql.exists(sql, table.positions())) {
             Sql.update(sql, "CREATE TABLE " + table.positions() + " (" + COLUMNS + ")");
         }
-        if (rows.createStates(sql)) deleteAll(sql);
-        if (rows.createHistory(sql)) {
+        if (schema.createStates(sql)) deleteAll(sql);
+        if (schema.createHistory(sql)) {
             Sql.update(
                     sql,
                     "UPDATE "
@@ -149,29 +150,29 @@ public final class TablePositions {
      * Gives each of the claim's partitions a position, unless another one has done so. Throws
      * {@link TableClaim.Foreign}.
      */
-    void prepare(Connection sql, TableClaim claim, TableRows<?> rows) throws SQLException {
+    void prepare(Connection sql, TableClaim claim, TableSchema schema) throws SQLException {
         if (fitting(sql, claim).isPresent()) return;
         serialize(sql);
         if (fitting(sql, claim).isPresent()) return;
         List<TablePosition> all = read(sql, table, "table_name = ? ORDER BY name", table.name());
         TablePosition first;
         if (all.isEmpty()) {
-            first = claim.first(rows.isEmpty(sql));
+            first = claim.first(schema.isEmpty(sql));
         } else {
             first = claim.release(all);
             // Only this partition's position was deleted.
-            if (all.get(0).partitions() == claim.partitions()) {
+            if (all.get(0).partitions() == claim.group().partitions()) {
                 write(sql, row, first);
                 return;
             }
         }
         deleteAll(sql);
-        for (int p = 0; p < claim.partitions(); p++) write(sql, row(table, p), first);
+        for (int p = 0; p < claim.group().partitions(); p++) write(sql, row(table, p), first);
     }
 
     private Optional<TablePosition> fitting(Connection sql, TableClaim claim) throws SQLException {
         return read(sql, table, "name = ?", row).stream()
-                .filter(found -> found.partitions() == claim.partitions())
+                .filter(found -> found.partitions() == claim.group().partitions())
                 .findAny();
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.internal.table;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.ringfence.entity.internal.Kind;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.internal.table.HistoryRows.State;
 import io.ringfence.outbox.internal.HandlerTransaction;
 import io.ringfence.outbox.internal.Transactions;
@@ -18,35 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads and writes a table of states, and calls its handler. */
+/** Reads a table of states, in portions that fit one transaction. */
 final class TableRows<S> {
-    private static final String CREATE =
-            """
-            CREATE TABLE %s (
-              key text COLLATE "C" PRIMARY KEY, state jsonb NOT NULL, changed_at timestamptz,
-              unreadable text, revision integer)
-            """;
-
-    /** PostgreSQL keeps the default for the existing rows, without writing them. */
-    private static final String ADD_REVISION =
-            """
-            ALTER TABLE %1$s ADD IF NOT EXISTS revision integer DEFAULT %2$s;
-            ALTER TABLE %1$s ALTER revision DROP DEFAULT
-            """;
-
     private static final String CHANGED_MILLIS =
             "coalesce(extract(epoch FROM changed_at) * 1000, 0)::bigint";
-
-    private static final String PUT =
-            """
-            INSERT INTO %s (key, state, revision, unreadable, changed_at)
-            SELECT key, state::jsonb, revision::integer, unreadable, at::timestamptz
-            FROM unnest(?::text[], ?::text[], ?::text[], ?::text[], ?::text[])
-              AS n (key, state, revision, unreadable, at)
-            ON CONFLICT (key) DO UPDATE
-            SET state = excluded.state, unreadable = excluded.unreadable,
-              revision = excluded.revision, changed_at = excluded.changed_at
-            """;
 
     /** As jsonb, 12.5 would equal 12.50. */
     private static final String DIFFERING =
@@ -105,11 +81,6 @@ final class TableRows<S> {
         }
     }
 
-    /** Statements in the current transaction. */
-    interface Statements {
-        void run() throws SQLException;
-    }
-
     private final TableDefinition<S> table;
     private final HistoryRows history;
     private final int charsMax;
@@ -133,60 +104,8 @@ final class TableRows<S> {
         return history;
     }
 
-    boolean exist(Connection sql) throws SQLException {
-        return Sql.exists(sql, table.states()) && (!hasHistory() || history.exists(sql));
-    }
-
-    /** Returns false if the table exists. */
-    boolean createStates(Connection sql) throws SQLException {
-        if (Sql.exists(sql, table.states())) return false;
-        Sql.update(sql, CREATE.formatted(table.states()));
-        return true;
-    }
-
-    /** Returns false if the table exists, or is not wanted. */
-    boolean createHistory(Connection sql) throws SQLException {
-        if (!hasHistory() || history.exists(sql)) return false;
-        history.create(sql);
-        return true;
-    }
-
-    /**
-     * Adds the columns that the tables of an earlier build lack. Returns false if the table of
-     * states had its column.
-     *
-     * @param revision of the existing rows
-     */
-    boolean addRevisions(Connection sql, Optional<Integer> revision) throws SQLException {
-        boolean lacks = !Sql.hasColumn(sql, table.states(), "revision");
-        if (lacks) {
-            String existing = revision.map(String::valueOf).orElse("NULL");
-            Sql.update(sql, ADD_REVISION.formatted(table.states(), existing));
-        }
-        if (hasHistory()) history.addRevisions(sql);
-        return lacks;
-    }
-
     boolean hasHistory() {
         return table.history().isPresent();
-    }
-
-    /**
-     * False also if only the history has rows, which the log would repeat. Fails for a table of the
-     * application that has the same name.
-     */
-    boolean isEmpty(Connection sql) throws SQLException {
-        String query = "SELECT key, state, changed_at, unreadable FROM %s LIMIT 1";
-        try {
-            return Sql.query(sql, row -> true, query.formatted(table.states())).isEmpty()
-                    && (!hasHistory() || history.isEmpty(sql));
-        } catch (SQLException e) {
-            if (!"42703".equals(e.getSQLState())) throw e;
-            throw new SQLException(
-                    "the table %s exists, but is not a table of states: choose another name"
-                            .formatted(table.name()),
-                    e);
-        }
     }
 
     /** The next keys of all partitions, as the column has them. */
@@ -203,8 +122,7 @@ final class TableRows<S> {
     static long changedMillis(Connection sql, TableDefinition<?> table, String key)
             throws SQLException {
         String query = "SELECT %s FROM %s WHERE key = ?".formatted(CHANGED_MILLIS, table.states());
-        return Sql.query(sql, row -> row.getLong(1), query, SqlText.key(key)).stream()
-                .findAny()
+        return Sql.first(sql, row -> row.getLong(1), query, SqlText.key(key))
                 .orElse(-1L);
     }
 
@@ -241,64 +159,6 @@ final class TableRows<S> {
         if (page.isEmpty()) return Set.of();
         Sql.Row<String> reader = row -> SqlText.keyOf(row.getString(1));
         String query = DIFFERING.formatted(table.states());
-        return new HashSet<>(Sql.query(sql, reader, query, columns(page)));
-    }
-
-    /**
-     * Deletes first, because another key may have taken over a unique value.
-     *
-     * @param decisions writes the history, which the handler may read
-     */
-    void write(Connection sql, List<RowChange<S>> changes, Statements decisions)
-            throws SQLException {
-        delete(sql, changes.stream().filter(RowChange::deletes).toList());
-        List<RowChange<S>> states =
-                changes.stream().filter(each -> each.differs() && !each.deletes()).toList();
-        if (!states.isEmpty()) Sql.update(sql, PUT.formatted(table.states()), columns(states));
-        decisions.run();
-        handle(sql, changes);
-    }
-
-    /** A foreign key needs the handler's rows gone first. It gets the deletions again later. */
-    private void delete(Connection sql, List<RowChange<S>> deletions) throws SQLException {
-        if (deletions.isEmpty()) return;
-        String references = "SELECT FROM pg_constraint WHERE confrelid = ?::regclass LIMIT 1";
-        if (table.handler().isPresent()
-                && !Sql.query(sql, row -> true, references, table.states()).isEmpty()) {
-            handle(sql, deletions);
-            table.transactions().ifPresent(Transactions::flush);
-        }
-        Object keys = deletions.stream().map(c -> SqlText.key(c.key())).toArray(String[]::new);
-        Sql.update(sql, "DELETE FROM " + table.states() + " WHERE key = ANY (?::text[])", keys);
-    }
-
-    private Object[] columns(List<RowChange<S>> changes) {
-        List<String[]> rows = new ArrayList<>();
-        for (RowChange<S> each : changes) {
-            long millis = each.changedMillis();
-            rows.add(
-                    new String[] {
-                        SqlText.key(each.key()),
-                        each.state().json(),
-                        each.state().revision(),
-                        each.unreadable(),
-                        millis == 0 ? null : Instant.ofEpochMilli(millis).toString()
-                    });
-        }
-        return Sql.columns(rows);
-    }
-
-    /** An unreadable state waits for its repair, or for a release that changes its row. */
-    private void handle(Connection sql, List<RowChange<S>> changes) throws SQLException {
-        if (table.handler().isEmpty() || changes.isEmpty()) return;
-        HandlerTransaction.run(
-                sql,
-                lent -> {
-                    for (RowChange<S> each : changes) {
-                        if (each.unreadable() != null) continue;
-                        Optional<S> state = each.row().flatMap(RowFormat.Row::value);
-                        table.handler().get().handle(lent, SqlText.key(each.key()), state);
-                    }
-                });
+        return new HashSet<>(Sql.query(sql, reader, query, StateWriter.columns(page)));
     }
 }

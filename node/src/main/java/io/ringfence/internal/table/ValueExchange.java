@@ -1,5 +1,6 @@
 package io.ringfence.internal.table;
 
+import io.ringfence.fence.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;

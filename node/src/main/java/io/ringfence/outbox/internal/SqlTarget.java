@@ -4,6 +4,7 @@ import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
 import io.ringfence.fence.internal.SearchPath;
 import io.ringfence.fence.internal.SearchPath.Owner;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
@@ -137,18 +138,14 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
     private static Owner whose(Connection sql, String table, String row, Attempt attempt)
             throws SQLException {
         String named = "SELECT FROM " + table + " WHERE name = " + SCHEMA_ROW;
-        if (SearchPath.finds(sql, named, row)) return Owner.THIS;
+        if (Sql.finds(sql, named, row)) return Owner.THIS;
         Optional<UUID> owner = owner(sql, table, row);
         if (owner.equals(Optional.of(attempt.owner()))) return Owner.THIS;
         return owner.isEmpty() || attempt.restored() ? Owner.UNKNOWN : Owner.OTHER;
     }
 
     private static void nameSchema(Connection sql, String table, String row) throws SQLException {
-        try (PreparedStatement insert = sql.prepareStatement(NAME_SCHEMA.formatted(table))) {
-            insert.setString(1, row);
-            insert.setString(2, table);
-            insert.executeUpdate();
-        }
+        Sql.update(sql, NAME_SCHEMA.formatted(table), row, table);
     }
 
     public Outbox.SqlBatchHandler<E> handler() {
@@ -181,12 +178,8 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
         if (own.owner().equals(Optional.of(attempt.owner()))) return Map.of();
         Map<String, EventId> all = new TreeMap<>();
         for (String group : attempt.retired()) {
-            try (PreparedStatement read = sql.prepareStatement(READ.formatted(table))) {
-                read.setString(1, group + "/" + outbox);
-                try (ResultSet found = read.executeQuery()) {
-                    all.put(group, found.next() ? event(found) : EventId.ZERO);
-                }
-            }
+            String row = group + "/" + outbox;
+all.put(group, Sql.first(sql, SqlTarget::event, READ.formatted(table), row).orElse(EventId.ZERO));
         }
         return all;
     }
@@ -216,47 +209,29 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
     }
 
     private static Position lock(Connection sql, String table, String row) throws SQLException {
-        try (PreparedStatement lock = sql.prepareStatement(READ.formatted(table) + " FOR UPDATE")) {
-            lock.setString(1, row);
-            try (ResultSet found = lock.executeQuery()) {
-                if (!found.next()) throw deleted(row);
-                return new Position(event(found), found.getLong(4), owner(sql, table, row));
-            }
-        }
+        Sql.Row<Position> reader = found -> new Position(event(found), found.getLong(4), owner(sql, table, row));
+return Sql.first(sql, reader, READ.formatted(table) + " FOR UPDATE", row).orElseThrow(() -> deleted(row));
     }
 
     /** A statement of its own, which sees what the previous holder of the lock has committed. */
     private static Optional<UUID> owner(Connection sql, String table, String row)
             throws SQLException {
-        try (PreparedStatement read = sql.prepareStatement(READ.formatted(table))) {
-            read.setString(1, row + OWNER);
-            try (ResultSet found = read.executeQuery()) {
-                if (!found.next()) return Optional.empty();
-                return Optional.of(new UUID(found.getLong(1), found.getLong(2)));
-            }
-        }
+        Sql.Row<UUID> reader = found -> new UUID(found.getLong(1), found.getLong(2));
+return Sql.first(sql, reader, READ.formatted(table), row + OWNER);
     }
 
     private static void advance(Connection sql, String table, String row, Position to)
             throws SQLException {
-        try (PreparedStatement advance = sql.prepareStatement(ADVANCE.formatted(table))) {
-            advance.setLong(1, to.event().entry().epoch().value());
-            advance.setLong(2, to.event().entry().index().value());
-            advance.setInt(3, to.event().position());
-            advance.setLong(4, to.timeMillis());
-            advance.setString(5, row);
-            if (advance.executeUpdate() == 0) throw deleted(row);
-        }
+        long epoch = to.event().entry().epoch().value();
+long index = to.event().entry().index().value();
+Object[] values = {epoch, index, to.event().position(), to.timeMillis(), row};
+if (Sql.update(sql, ADVANCE.formatted(table), values) == 0) throw deleted(row);
     }
 
     private static void claim(Connection sql, String table, String row, UUID owner)
             throws SQLException {
-        try (PreparedStatement claim = sql.prepareStatement(CLAIM.formatted(table))) {
-            claim.setString(1, row + OWNER);
-            claim.setLong(2, owner.getMostSignificantBits());
-            claim.setLong(3, owner.getLeastSignificantBits());
-            claim.executeUpdate();
-        }
+        long high = owner.getMostSignificantBits();
+Sql.update(sql, CLAIM.formatted(table), row + OWNER, high, owner.getLeastSignificantBits());
     }
 
     private static SQLException deleted(String row) {

@@ -17,7 +17,8 @@ class TableClaimTest {
     private static final TableClaim.Writer WRITER = new TableClaim.Writer("layout", "code", false);
 
     private static TableClaim claim(Progress base, boolean accepted) {
-        return new TableClaim("new", 0, 3, WRITER, true, base, LATER, ORIGIN, true, accepted);
+        var group = new TableClaim.Claimant("new", 3, ORIGIN, true);
+        return new TableClaim(group, new TableClaim.Span(base, LATER), WRITER, true, accepted);
     }
 
     private static TablePosition frozen(long changedMillis) {

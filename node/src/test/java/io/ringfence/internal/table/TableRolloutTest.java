@@ -17,21 +17,12 @@ class TableRolloutTest {
             new TablePosition("shop", null, 1, "old", "first", true, APPLIED, null);
 
     private static TablePosition after(TablePosition found, Writer... leaders) {
+        var group = new TableClaim.Claimant("shop", 1, EntryId.ZERO, false);
+        var log = new TableClaim.Span(Progress.NONE, APPLIED);
         TablePosition position = found;
         for (Writer each : leaders) {
             TableClaim.Resumed resumed =
-                    new TableClaim(
-                                    "shop",
-                                    0,
-                                    1,
-                                    each,
-                                    true,
-                                    Progress.NONE,
-                                    APPLIED,
-                                    EntryId.ZERO,
-                                    false,
-                                    false)
-                            .resume(position);
+                    new TableClaim(group, log, each, true, false).resume(position);
             assertThat(resumed.gapSinceMillis()).isEmpty();
             position = resumed.position();
         }

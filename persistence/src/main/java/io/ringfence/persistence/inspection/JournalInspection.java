@@ -1,6 +1,7 @@
 package io.ringfence.persistence.inspection;
 
 import com.typesafe.config.Config;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.BorrowedPostgres;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkedSnapshot;
@@ -139,12 +140,9 @@ public final class JournalInspection implements AutoCloseable {
     /** The persistence ids with rows, in order, as in {@link Journal#persistenceId}. */
     public List<String> persistenceIds() {
         String chunks = version < 2 ? "" : " UNION SELECT persistence_id FROM ringfence_chunk";
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(OWNERS + chunks + " ORDER BY 1")) {
-            List<String> ids = new ArrayList<>();
-            while (row.next()) ids.add(row.getString(1));
-            return ids;
-        } catch (SQLException e) {
+        try {
+return Sql.query(connection, row -> row.getString(1), OWNERS + chunks + " ORDER BY 1");
+} catch (SQLException e) {
             throw failure("list the persistence ids", e);
         }
     }

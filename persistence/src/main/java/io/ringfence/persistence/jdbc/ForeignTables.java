@@ -1,6 +1,7 @@
 package io.ringfence.persistence.jdbc;
 
 import com.typesafe.config.Config;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.StartupException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -83,13 +84,10 @@ public final class ForeignTables {
     /** False also if the table is missing, has other columns, or may not be read. */
     public static boolean hasEvents(Connection connection, String table, List<String> ids)
             throws SQLException {
-        String query = "SELECT FROM " + table + " WHERE persistence_id = ANY (?) LIMIT 1";
-        try (PreparedStatement statement = connection.prepareStatement(query)) {
-            statement.setArray(1, connection.createArrayOf("varchar", ids.toArray()));
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next();
-            }
-        } catch (SQLException e) {
+        String query = "SELECT FROM " + table + " WHERE persistence_id = ANY (?::text[])";
+        try {
+return Sql.finds(connection, query, (Object) ids.toArray(String[]::new));
+} catch (SQLException e) {
             // SQLSTATE class 42 is an unknown name or a missing privilege, and 3F a missing schema.
             if (String.valueOf(e.getSQLState()).matches("(42|3F).*")) return false;
             throw e;

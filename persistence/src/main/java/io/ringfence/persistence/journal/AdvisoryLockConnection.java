@@ -1,6 +1,7 @@
 package io.ringfence.persistence.journal;
 
 import com.typesafe.config.Config;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.StartupException;
@@ -128,31 +129,17 @@ public final class AdvisoryLockConnection implements AutoCloseable {
      *     other clients share the session
      */
     public Optional<Holder> holder() throws SQLException {
-        try (PreparedStatement holder = connection.prepareStatement(HOLDER)) {
-            holder.setLong(1, keys.element());
-            holder.setLong(2, keys.element());
-            try (ResultSet row = holder.executeQuery()) {
-                if (!row.next()) return Optional.empty();
-                if (row.getInt(1) == pid) throw new StartupException(SHARED);
-                return Optional.of(
-                        new Holder(
-                                row.getInt(1),
-                                Optional.ofNullable(row.getString(2)),
-                                Optional.ofNullable(row.getString(3)),
-                                Optional.ofNullable(row.getObject(4, OffsetDateTime.class))));
-            }
-        }
+        return Sql.first(connection, this::holder, HOLDER, keys.element(), keys.element());
+}
+
+private Holder holder(ResultSet row) throws SQLException {
+if (row.getInt(1) == pid) throw new StartupException(SHARED);
+return new Holder(row.getInt(1), Optional.ofNullable(row.getString(2)), Optional.ofNullable(row.getString(3)), Optional.ofNullable(row.getObject(4, OffsetDateTime.class)));
     }
 
     /** Takes the next lock if it is free. */
     public void tryLock() throws SQLException {
-        try (PreparedStatement lock = connection.prepareStatement(TRY)) {
-            lock.setLong(1, keys.element());
-            try (ResultSet row = lock.executeQuery()) {
-                row.next();
-                if (row.getBoolean(1)) keys.remove();
-            }
-        }
+        if (Sql.one(connection, row -> row.getBoolean(1), TRY, keys.element())) keys.remove();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ringfence.persistence.journal;
 
 import akka.persistence.jdbc.config.EventJournalTableConfiguration;
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.jdbc.ForeignTables;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -50,16 +51,8 @@ final class JournalContinuity {
     }
 
     private void require(PreparedStatement insert, String id, long event) throws SQLException {
-        try (PreparedStatement statement = insert.getConnection().prepareStatement(query)) {
-            statement.setString(1, id);
-            statement.setLong(2, event);
-            statement.setString(3, id);
-            statement.setLong(4, event);
-            try (ResultSet row = statement.executeQuery()) {
-                if (!row.next()) {
-                    throw new SQLException("the database has lost event " + event + " of " + id);
-                }
-            }
-        }
+        if (Sql.first(insert.getConnection(), row -> true, query, id, event, id, event).isEmpty()) {
+throw new SQLException("the database has lost event " + event + " of " + id);
+}
     }
 }

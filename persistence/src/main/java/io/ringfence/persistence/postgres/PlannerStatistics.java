@@ -1,5 +1,6 @@
 package io.ringfence.persistence.postgres;
 
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.Database;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -110,22 +111,8 @@ public final class PlannerStatistics {
 
     private static List<Skipped> skipped(Connection sql, String table, String column)
             throws SQLException {
-        try (PreparedStatement statement = sql.prepareStatement(SKIPPED)) {
-            statement.setString(1, table);
-            statement.setString(2, column);
-            List<Skipped> found = new ArrayList<>();
-            try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) {
-                    found.add(
-                            new Skipped(
-                                    row.getString(1),
-                                    row.getBoolean(2),
-                                    row.getBoolean(3),
-                                    row.getString(4)));
-                }
-            }
-            return found;
-        }
+        Sql.Row<Skipped> reader = row -> new Skipped(row.getString(1), row.getBoolean(2), row.getBoolean(3), row.getString(4));
+return Sql.query(sql, reader, SKIPPED, table, column);
     }
 
     /** Rewrites nothing, and creates the indexes on expressions of those columns again. */

@@ -1,5 +1,6 @@
 package io.ringfence.persistence.snapshot;
 
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.protocol.EntryId;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -87,28 +89,15 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
 
     /** Claims the replica's chunks. On return, all statements of earlier claims have finished. */
     long claim(Connection connection) throws SQLException {
-        try (PreparedStatement claim = connection.prepareStatement(CLAIM)) {
-            claim.setString(1, persistenceId);
-            try (ResultSet row = claim.executeQuery()) {
-                row.next();
-                return row.getLong(1);
-            }
-        }
+        return Sql.one(connection, row -> row.getLong(1), CLAIM, persistenceId);
     }
 
     /** Returns 1, or 0 if the chunk exists, or empty if another process has the claim. */
     public Optional<Integer> insert(
             Connection connection, long claim, Key key, int number, ChunkFiles.Placed chunk)
             throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(INSERT)) {
-            int next = setKey(insert, setHeld(insert, claim), key);
-            insert.setInt(next++, number);
-            insert.setInt(next++, chunk.crc32c());
-            insert.setBytes(next++, chunk.inRow());
-            insert.setString(next++, chunk.file());
-            insert.setInt(next, chunk.fileBytes());
-            return count(insert);
-        }
+        Object[] values = parameters(persistenceId, claim, key, number, chunk.crc32c(), chunk.inRow(), chunk.file(), chunk.fileBytes());
+return whileHeld(connection, row -> row.getInt(2), INSERT, values);
     }
 
     /**
@@ -117,15 +106,8 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
      */
     boolean rekey(Connection connection, long claim, Key draft, String name, int from, int to)
             throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(REKEY)) {
-            int next = setHeld(update, claim);
-            update.setString(next++, name);
-            next = setKey(update, next, draft);
-            update.setInt(next++, from);
-            update.setInt(next++, to);
-            update.setString(next, name);
-            return held(update);
-        }
+        Object[] values = parameters(persistenceId, claim, name, draft, from, to, name);
+return whileHeld(connection, row -> true, REKEY, values).isPresent();
     }
 
     /**
@@ -145,19 +127,12 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     private Optional<List<String>> delete(
             Connection connection, long claim, Key key, int from, int to, int max)
             throws SQLException {
-        try (PreparedStatement delete = connection.prepareStatement(DELETE)) {
-            int next = setKey(delete, setKey(delete, setHeld(delete, claim), key), key);
-            delete.setInt(next++, from);
-            delete.setInt(next++, to);
-            delete.setInt(next, max);
-            try (ResultSet row = delete.executeQuery()) {
-                row.next();
-                if (row.getInt(1) == 0) return Optional.empty();
-                Array files = row.getArray(2);
-                return Optional.of(
-                        files == null ? List.of() : List.of((String[]) files.getArray()));
-            }
-        }
+        Object[] values = parameters(persistenceId, claim, key, key, from, to, max);
+return whileHeld(connection, row -> texts(row.getArray(2)), DELETE, values);
+}
+
+private static List<String> texts(Array array) throws SQLException {
+return array == null ? List.of() : List.of((String[]) array.getArray());
     }
 
     public Optional<Stored> read(Connection connection, Key key, int number) throws SQLException {
@@ -168,97 +143,60 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     Optional<Stored> read(Connection connection, Key key, int number, ChunkFiles files)
             throws SQLException {
         String query = READ.formatted(knowsFiles ? "file" : "NULL");
-        try (PreparedStatement read = connection.prepareStatement(query)) {
-            read.setInt(setKey(read, 1, key), number);
-            try (ResultSet row = read.executeQuery()) {
-                if (!row.next()) return Optional.empty();
-                String file = row.getString(3);
-                if (file == null) return Optional.of(new Stored(row.getInt(1), row.getBytes(2)));
-                Optional<byte[]> direct = files.read(file);
-                byte[] payload = direct.isPresent() ? direct.get() : readFile(connection, file);
-                return Optional.of(new Stored(row.getInt(1), payload));
-            }
-        }
+        Sql.Row<Stored> reader = row -> {
+String file = row.getString(3);
+if (file == null) return new Stored(row.getInt(1), row.getBytes(2));
+Optional<byte[]> direct = files.read(file);
+byte[] payload = direct.isPresent() ? direct.get() : readFile(connection, file);
+return new Stored(row.getInt(1), payload);
+};
+return Sql.first(connection, reader, query, parameters(key, number));
     }
 
     /** Returns an empty array if the file does not exist. */
     private static byte[] readFile(Connection connection, String file) throws SQLException {
-        try (PreparedStatement read = connection.prepareStatement(READ_FILE)) {
-            read.setString(1, file);
-            try (ResultSet row = read.executeQuery()) {
-                row.next();
-                byte[] payload = row.getBytes(1);
-                return payload == null ? new byte[0] : payload;
-            }
-        }
+        byte[] payload = Sql.one(connection, row -> row.getBytes(1), READ_FILE, file);
+return payload == null ? new byte[0] : payload;
     }
 
     /** All files that rows of any replica refer to. */
     static Set<String> files(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(FILES)) {
-            Set<String> files = new HashSet<>();
-            while (row.next()) files.add(row.getString(1));
-            return files;
-        }
+        return new HashSet<>(Sql.query(connection, row -> row.getString(1), FILES));
     }
 
     /** The numbers of the existing chunks in that range. */
     BitSet numbers(Connection connection, Key key, int from, int to) throws SQLException {
-        try (PreparedStatement numbers = connection.prepareStatement(NUMBERS)) {
-            int next = setKey(numbers, 1, key);
-            numbers.setInt(next++, from);
-            numbers.setInt(next, to);
-            BitSet found = new BitSet();
-            try (ResultSet row = numbers.executeQuery()) {
-                while (row.next()) found.set(row.getInt(1));
-            }
-            return found;
-        }
+        BitSet found = new BitSet();
+Sql.query(connection, row -> row.getInt(1), NUMBERS, parameters(key, from, to)).forEach(found::set);
+return found;
     }
 
     /** Ordered by entry id. Reads no payload. */
     List<Summary> summaries(Connection connection) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(SUMMARIES)) {
-            statement.setString(1, persistenceId);
-            List<Summary> found = new ArrayList<>();
-            try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) {
-                    EntryId id = EntryId.of(row.getLong(1), row.getLong(2));
-                    Key key = new Key(id, row.getString(3));
-                    found.add(new Summary(key, row.getInt(4), row.getLong(5)));
-                }
+        Sql.Row<Summary> reader = row -> {
+Key key = new Key(EntryId.of(row.getLong(1), row.getLong(2)), row.getString(3));
+return new Summary(key, row.getInt(4), row.getLong(5));
+};
+return Sql.query(connection, reader, SUMMARIES, persistenceId);
+    }
+
+    /** Replaces each key by the four parameters of {@link #KEY}. */
+    private Object[] parameters(Object... values) {
+        List<Object> all = new ArrayList<>();
+        for (Object value : values) {
+            if (value instanceof Key key) {
+                EntryId id = key.entryId();
+                Collections.addAll(all, persistenceId, id.epoch().value(), id.index().value(), key.contentKey());
+            } else {
+                all.add(value);
             }
-            return found;
         }
+        return all.toArray();
     }
 
-    private int setHeld(PreparedStatement statement, long claim) throws SQLException {
-        statement.setString(1, persistenceId);
-        statement.setLong(2, claim);
-        return 3;
-    }
-
-    private int setKey(PreparedStatement statement, int first, Key key) throws SQLException {
-        statement.setString(first, persistenceId);
-        statement.setLong(first + 1, key.entryId().epoch().value());
-        statement.setLong(first + 2, key.entryId().index().value());
-        statement.setString(first + 3, key.contentKey());
-        return first + 4;
-    }
-
-    /** How many rows it changed; empty when another process has the claim. */
-    private static Optional<Integer> count(PreparedStatement statement) throws SQLException {
-        try (ResultSet row = statement.executeQuery()) {
-            row.next();
-            return row.getInt(1) == 0 ? Optional.empty() : Optional.of(row.getInt(2));
-        }
-    }
-
-    private static boolean held(PreparedStatement statement) throws SQLException {
-        try (ResultSet row = statement.executeQuery()) {
-            row.next();
-            return row.getInt(1) > 0;
-        }
+    /** Runs a statement that starts with {@link #HELD}. Empty if another process has the claim. */
+    private static <T> Optional<T> whileHeld(Connection connection, Sql.Row<T> reader, String statement, Object[] parameters) throws SQLException {
+        Sql.Row<T> ifHeld = row -> row.getInt(1) == 0 ? null : reader.read(row);
+        return Optional.ofNullable(Sql.one(connection, ifHeld, statement, parameters));
     }
 }

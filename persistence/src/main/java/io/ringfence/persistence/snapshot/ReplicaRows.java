@@ -1,5 +1,6 @@
 package io.ringfence.persistence.snapshot;
 
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
@@ -12,7 +13,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,7 +25,7 @@ public record ReplicaRows(Database database) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String STORED =
             """
-            SELECT id FROM unnest(?) AS id
+            SELECT id FROM unnest(?::text[]) AS id
             WHERE EXISTS (SELECT FROM event_journal WHERE persistence_id = id)
                OR EXISTS (SELECT FROM snapshot WHERE persistence_id = id)
                OR EXISTS (SELECT FROM ringfence_chunk WHERE persistence_id = id)
@@ -53,8 +56,6 @@ public record ReplicaRows(Database database) {
             DELETE FROM ringfence_chunk WHERE persistence_id = ? RETURNING file
             """;
 
-    private static final int DELETE_PARAMETERS = 4;
-
     private static final String OLDER =
             """
             SELECT ((SELECT count(*) FROM event_journal
@@ -62,8 +63,9 @@ public record ReplicaRows(Database database) {
                   + (SELECT count(*) FROM snapshot
                      WHERE persistence_id = id AND sequence_number < event)
                   + (SELECT count(*) FROM ringfence_chunk
-                     WHERE persistence_id = id AND log_index BETWEEN 1 AND entry - 1))::text
-            FROM unnest(?, ?, ?) WITH ORDINALITY AS bound(id, event, entry, place) ORDER BY place
+                     WHERE persistence_id = id AND log_index BETWEEN 1 AND entry - 1))
+            FROM unnest(?::text[], ?::bigint[], ?::bigint[])
+                WITH ORDINALITY AS bound(id, event, entry, place) ORDER BY place
             """;
 
     /**
@@ -77,10 +79,9 @@ public record ReplicaRows(Database database) {
      * @throws ChunkFailure.Unavailable if the database does not respond
      */
     public Set<String> stored(List<String> persistenceIds) {
-        try (Connection connection = database.connect(TIMEOUT);
-                PreparedStatement query = connection.prepareStatement(STORED)) {
-            query.setArray(1, connection.createArrayOf("varchar", persistenceIds.toArray()));
-            return Set.copyOf(texts(query));
+        try (Connection connection = database.connect(TIMEOUT)) {
+Object ids = persistenceIds.toArray(String[]::new);
+return Set.copyOf(texts(connection, STORED, ids));
         } catch (SQLException e) {
             throw new ChunkFailure.Unavailable("looking for replicas: " + e.getMessage(), e);
         }
@@ -92,9 +93,8 @@ public record ReplicaRows(Database database) {
      * @throws ChunkFailure.Unavailable if the database does not respond
      */
     public Set<String> groupsOf(ReplicaId replica) {
-        try (Connection connection = database.connect(TIMEOUT);
-                PreparedStatement query = connection.prepareStatement(WITH_ENTRIES)) {
-            return texts(query).stream()
+        try (Connection connection = database.connect(TIMEOUT)) {
+            return texts(connection, WITH_ENTRIES).stream()
                     .flatMap(id -> Journal.groupOf(id, replica).stream())
                     .collect(Collectors.toUnmodifiableSet());
         } catch (SQLException e) {
@@ -108,15 +108,11 @@ public record ReplicaRows(Database database) {
      * @throws ChunkFailure.Unavailable if the database does not respond
      */
     public List<Long> before(List<Bound> bounds) {
-        try (Connection connection = database.connect(TIMEOUT);
-                PreparedStatement query = connection.prepareStatement(OLDER)) {
-            Object[] ids = bounds.stream().map(Bound::persistenceId).toArray();
-            Object[] events = bounds.stream().map(Bound::event).toArray();
-            Object[] entries = bounds.stream().map(Bound::entry).toArray();
-            query.setArray(1, connection.createArrayOf("varchar", ids));
-            query.setArray(2, connection.createArrayOf("bigint", events));
-            query.setArray(3, connection.createArrayOf("bigint", entries));
-            return texts(query).stream().map(Long::valueOf).toList();
+        try (Connection connection = database.connect(TIMEOUT)) {
+String[] ids = bounds.stream().map(Bound::persistenceId).toArray(String[]::new);
+long[] events = bounds.stream().mapToLong(Bound::event).toArray();
+long[] entries = bounds.stream().mapToLong(Bound::entry).toArray();
+return Sql.query(connection, row -> row.getLong(1), OLDER, ids, events, entries);
         } catch (SQLException e) {
             throw new ChunkFailure.Unavailable("counting old rows: " + e.getMessage(), e);
         }
@@ -132,10 +128,11 @@ public record ReplicaRows(Database database) {
         String doing = "deleting a replica";
         try (Connection connection = database.connect(TIMEOUT)) {
             connection.setAutoCommit(false);
-            List<String> files = delete(connection, persistenceId);
+            Object[] ids = Collections.nCopies(4, persistenceId).toArray();
+List<String> files = texts(connection, DELETE, ids);
             // The lock's own session must stay free, because every response waits for it.
             if (ownership instanceof ChunkConnections.LockSession lock) {
-                lock.run(doing, ReplicaRows::ping);
+                lock.run(doing, session -> Sql.finds(session, "SELECT 1"));
             }
             connection.commit();
             new ChunkFiles(database.files()).remove(files);
@@ -144,24 +141,8 @@ public record ReplicaRows(Database database) {
         }
     }
 
-    private static boolean ping(Connection session) throws SQLException {
-        try (Statement statement = session.createStatement()) {
-            return statement.execute("SELECT 1");
-        }
-    }
-
-    private static List<String> delete(Connection connection, String id) throws SQLException {
-        try (PreparedStatement delete = connection.prepareStatement(DELETE)) {
-            for (int i = 1; i <= DELETE_PARAMETERS; i++) delete.setString(i, id);
-            return texts(delete);
-        }
-    }
-
-    private static List<String> texts(PreparedStatement statement) throws SQLException {
-        List<String> texts = new ArrayList<>();
-        try (ResultSet row = statement.executeQuery()) {
-            while (row.next()) Optional.ofNullable(row.getString(1)).ifPresent(texts::add);
-        }
-        return texts;
+    /** The values of the first column that are not null. */
+    private static List<String> texts(Connection connection, String query, Object... parameters) throws SQLException {
+        return Sql.query(connection, row -> row.getString(1), query, parameters).stream().filter(Objects::nonNull).toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.persistence.timeline;
 
+import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Ownership;
@@ -107,13 +108,7 @@ public final class GuardedLock
     }
 
     private static long lastEvent(Connection session, String persistenceId) throws SQLException {
-        try (PreparedStatement query = session.prepareStatement(LAST_EVENT)) {
-            query.setString(1, persistenceId);
-            query.setString(2, persistenceId);
-            ResultSet row = query.executeQuery();
-            row.next();
-            return row.getLong(1);
-        }
+        return Sql.one(session, row -> row.getLong(1), LAST_EVENT, persistenceId, persistenceId);
     }
 
     private final class Guard implements JournalGuard {
@@ -160,13 +155,9 @@ public final class GuardedLock
         }
 
         private int stamp(Connection session) throws SQLException {
-            try (PreparedStatement stamp = session.prepareStatement(STAMP)) {
-                stamp.setString(1, STAMP_PREFIX + id);
-                stamp.setLong(2, timeline.digest());
-                int rows = stamp.executeUpdate();
-                stamps.put(STAMP_PREFIX + id, timeline.digest());
-                return rows;
-            }
+            int rows = Sql.update(session, STAMP, STAMP_PREFIX + id, timeline.digest());
+stamps.put(STAMP_PREFIX + id, timeline.digest());
+return rows;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.ringfence.persistence.timeline;
 
+import io.ringfence.fence.internal.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -25,11 +26,7 @@ record Timeline(String name) {
 
     /** Fails on a standby. */
     static Timeline of(Connection session) throws SQLException {
-        try (Statement statement = session.createStatement();
-                ResultSet row = statement.executeQuery(QUERY)) {
-            row.next();
-            return new Timeline(row.getString(1));
-        }
+        return new Timeline(Sql.one(session, row -> row.getString(1), QUERY));
     }
 
     long digest() {
