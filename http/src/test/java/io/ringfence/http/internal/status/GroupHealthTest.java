@@ -54,6 +54,21 @@ class GroupHealthTest {
     }
 
     @Test
+    void theJsonListsSeveralTroublesInOneSummary() {
+        List<ReplicaStatus> replicas =
+                List.of(
+                        Replicas.withHeap(R1, 3, 71),
+                        Replicas.withDisk(Replicas.failingSnapshots("r2", "no codec"), 1),
+                        Replicas.halted("r3", "no such class"));
+        String summary =
+                "Degraded: r1 is full: it has used 71 % of its heap. Commands that add data are"
+                        + " rejected. 3 of 3 replicas, 1 may fail. Halted: r3. Snapshots fail: r2."
+                        + " Warning: the disk of r2 is running out of room";
+        assertThat(StatusJson.of(replicas, SERVING).get("health"))
+                .isEqualTo(Map.of("state", "degraded", "summary", summary, "missing", List.of()));
+    }
+
+    @Test
     void aWrongClockIsAWarningThatLeavesTheStateAlone() {
         String warning = "the clock of r3 is 30 days ahead of the agreed time";
         ClockStatus clock = new ClockStatus(1, 1, Map.of(), List.of(warning));
