@@ -94,6 +94,8 @@ public final class TermFenceTable {
     }
 
     private boolean raise(Connection connection, Term from, Term to) throws SQLException {
-        return Sql.update(connection, RAISE.formatted(table.table()), to.value(), name, from.value()) > 0;
+        return Sql.update(
+                        connection, RAISE.formatted(table.table()), to.value(), name, from.value())
+                > 0;
     }
 }

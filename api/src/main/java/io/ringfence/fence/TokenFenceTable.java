@@ -9,8 +9,6 @@ import io.ringfence.protocol.TokenFence;
 import io.ringfence.protocol.TokenFence.Adopted;
 import io.ringfence.protocol.TokenFence.Verdict;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
@@ -94,13 +92,22 @@ public final class TokenFenceTable {
 
     private boolean raise(Connection connection, EntryId token) throws SQLException {
         long epoch = token.epoch().value();
-long index = token.index().value();
-return Sql.update(connection, RAISE.formatted(table.table()), epoch, index, name, epoch, index) > 0;
+        long index = token.index().value();
+        return Sql.update(
+                        connection,
+                        RAISE.formatted(table.table()),
+                        epoch,
+                        index,
+                        name,
+                        epoch,
+                        index)
+                > 0;
     }
 
     private EntryId highest(Connection connection) throws SQLException {
         Sql.Row<EntryId> reader = row -> EntryId.of(row.getLong(1), row.getLong(2));
-String missing = "the token fence " + name + " is missing, so its token is unknown";
-return Sql.first(connection, reader, HIGHEST.formatted(table.table()), name).orElseThrow(() -> new SQLException(missing));
+        String missing = "the token fence " + name + " is missing, so its token is unknown";
+        return Sql.first(connection, reader, HIGHEST.formatted(table.table()), name)
+                .orElseThrow(() -> new SQLException(missing));
     }
 }

@@ -22,7 +22,6 @@ import io.ringfence.http.internal.server.Listening;
 import io.ringfence.http.internal.server.NodeMetrics;
 import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.http.tls.Authority;
-import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.runtime.HostPort;
@@ -155,7 +154,9 @@ class BootstrapTest {
 
     private Listening listening(int port) {
         Optional<ServerTls> tls =
-                protection.own().map(own -> ServerTls.read(own, protection.clientAuthority(), TIMEOUT));
+                protection
+                        .own()
+                        .map(own -> ServerTls.read(own, protection.clientAuthority(), TIMEOUT));
         return new Listening(HERE, port, protection.token(), tls);
     }
 

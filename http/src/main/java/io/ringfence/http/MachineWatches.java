@@ -43,7 +43,9 @@ final class MachineWatches {
                     "the group " + route.group().name() + " already has a watch at " + path);
         }
         WatchFeed<C, R> feed =
-                new WatchFeed.OfMachine<>(request -> route.query().apply(request::query), route.data().orElseGet(() -> json(route.group())));
+                new WatchFeed.OfMachine<>(
+                        request -> route.query().apply(request::query),
+                        route.data().orElseGet(() -> json(route.group())));
         WatchRoutes<C, R> watches =
                 new WatchRoutes<>(settings, OperatedGroup.of(route.group(), false), feed, slots);
         own.on(

@@ -12,17 +12,11 @@ import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.http.internal.HostServer;
 import io.ringfence.http.internal.server.HttpServer;
 import io.ringfence.http.internal.server.NodeMetrics;
-import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
-import io.ringfence.internal.runtime.Trial;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP server for the operators of an application's groups. It offers the status page, health
@@ -86,7 +80,11 @@ public final class OperatorHttp implements AutoCloseable {
                         .orElse(listening);
         HostServer started =
                 HostServer.start(
-                        host, secured.forServer(), config, NodeMetrics.of(registry), Optional.empty());
+                        host,
+                        secured.forServer(),
+                        config,
+                        NodeMetrics.of(registry),
+                        Optional.empty());
         return new OperatorHttp(started.server(), new MachineWatches(config, started.routes()));
     }
 

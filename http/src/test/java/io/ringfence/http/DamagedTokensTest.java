@@ -270,7 +270,7 @@ class DamagedTokensTest {
                 .hasMessageContainingAll("line " + line + ": ", "-TOKENS");
     }
 
-    private Token read(String text) throws IOException {
+    private Tokens read(String text) throws IOException {
         return Tokens.read(Files.write(directory.resolve("token"), text.getBytes(UTF_8)));
     }
 }

@@ -35,7 +35,11 @@ class DrainingHttpTest {
     @BeforeEach
     void start() {
         server =
-                new SwitchedGroup("the node is stopping").listen(ConfigFactory.load(), HttpListening.at("127.0.0.1", 0).forServer(), metrics);
+                new SwitchedGroup("the node is stopping")
+                        .listen(
+                                ConfigFactory.load(),
+                                HttpListening.at("127.0.0.1", 0).forServer(),
+                                metrics);
     }
 
     @AfterEach

@@ -13,11 +13,9 @@ import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.Ringfence;
 import io.ringfence.TestMember;
-import io.ringfence.api.StateMachine;
 import io.ringfence.http.internal.server.HttpServer;
 import io.ringfence.http.internal.server.NodeMetrics;
 import io.ringfence.internal.memory.NodeHeap;
-import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.ServingState;
@@ -30,7 +28,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.function.Executable;
 
 /** A single-replica group with an in-memory journal, behind an HTTP server. */

@@ -3,15 +3,7 @@ package io.ringfence.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.api.Applied;
-import io.ringfence.api.Codec;
-import io.ringfence.api.Context;
-import io.ringfence.api.SnapshotCodec;
-import io.ringfence.api.StateMachine;
 import io.ringfence.http.HttpGroup.Answer;
-import io.ringfence.machines.Suite;
-import io.ringfence.machines.SuiteCommand;
-import io.ringfence.machines.SuiteReply;
 import java.net.http.HttpRequest.BodyPublishers;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,7 @@
 package io.ringfence.fence.internal;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.sql.DataSource;
 
 /**
@@ -59,7 +57,10 @@ public record FenceTable(
 
     private void create(Connection connection) throws SQLException {
         SearchPath.lockSchema(connection, LOCK);
-        Sql.execute(connection, "CREATE TABLE IF NOT EXISTS %s (name VARCHAR(255) PRIMARY KEY, %s, %s)".formatted(table, columns, SearchPath.CREATOR));
+        Sql.execute(
+                connection,
+                "CREATE TABLE IF NOT EXISTS %s (name VARCHAR(255) PRIMARY KEY, %s, %s)"
+                        .formatted(table, columns, SearchPath.CREATOR));
     }
 
     private void insert(Connection connection, String name) throws SQLException {

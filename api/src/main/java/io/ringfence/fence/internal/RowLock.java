@@ -3,11 +3,8 @@ package io.ringfence.fence.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.sql.Statement;
 import java.util.UUID;
 
 /**
@@ -86,20 +83,20 @@ public record RowLock(FenceTable table, String row, String contenders, long majo
                 "SELECT format('SET LOCAL statement_timeout = %L; SET LOCAL lock_timeout = %L',"
                         + " current_setting('statement_timeout'), current_setting('lock_timeout'))";
         String restore = Sql.one(connection, found -> found.getString(1), own);
-Sql.execute(connection, table.timeouts().settings());
-// After an exception the transaction has failed, and its rollback restores them.
-T result = acquire(connection, locking);
-Sql.execute(connection, restore);
-return result;
+        Sql.execute(connection, table.timeouts().settings());
+        // After an exception the transaction has failed, and its rollback restores them.
+        T result = acquire(connection, locking);
+        Sql.execute(connection, restore);
+        return result;
     }
 
     private void endPredecessors(Connection connection) throws SQLException {
         long stalledMillis = table.timeouts().lockMillis() / 2;
         String query = END_PREDECESSORS.formatted(key(), rank(), table.table(), stalledMillis);
         try {
-Sql.execute(connection, "SELECT pg_stat_clear_snapshot()");
-Sql.query(connection, ended -> true, query, row);
-} catch (SQLException e) {
+            Sql.execute(connection, "SELECT pg_stat_clear_snapshot()");
+            Sql.query(connection, ended -> true, query, row);
+        } catch (SQLException e) {
             if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) throw e;
             throw locked(
                     "this user may not end it. Use one database user on all nodes, or grant"

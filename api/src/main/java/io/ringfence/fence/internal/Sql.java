@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs statements. A parameter that is a {@code String[]} is written {@code ?::text[]},
- * because the driver sends no types with {@code preferQueryMode=simple}.
+ * Runs statements. A parameter that is a {@code String[]} is written {@code ?::text[]}, because the
+ * driver sends no types with {@code preferQueryMode=simple}.
  */
 public final class Sql {
     /** Reads the current row. */
@@ -21,8 +21,8 @@ public final class Sql {
 
     private Sql() {}
 
-    public static <T> List<T> query(Connection sql, Row<T> reader, String query, Object... parameters)
-            throws SQLException {
+    public static <T> List<T> query(
+            Connection sql, Row<T> reader, String query, Object... parameters) throws SQLException {
         try (PreparedStatement statement = sql.prepareStatement(query)) {
             bind(sql, statement, parameters);
             try (ResultSet rows = statement.executeQuery()) {
@@ -34,8 +34,8 @@ public final class Sql {
     }
 
     /** The first row, if there is any. */
-    public static <T> Optional<T> first(Connection sql, Row<T> reader, String query, Object... parameters)
-            throws SQLException {
+    public static <T> Optional<T> first(
+            Connection sql, Row<T> reader, String query, Object... parameters) throws SQLException {
         return query(sql, reader, query, parameters).stream().findFirst();
     }
 
@@ -46,7 +46,8 @@ public final class Sql {
     }
 
     /** Whether the query, which has no limit, returns a row. */
-    public static boolean finds(Connection sql, String query, Object... parameters) throws SQLException {
+    public static boolean finds(Connection sql, String query, Object... parameters)
+            throws SQLException {
         return !query(sql, row -> true, query + " LIMIT 1", parameters).isEmpty();
     }
 
@@ -57,7 +58,8 @@ public final class Sql {
         }
     }
 
-    public static int update(Connection sql, String command, Object... parameters) throws SQLException {
+    public static int update(Connection sql, String command, Object... parameters)
+            throws SQLException {
         try (PreparedStatement statement = sql.prepareStatement(command)) {
             bind(sql, statement, parameters);
             return statement.executeUpdate();
@@ -76,7 +78,8 @@ public final class Sql {
     }
 
     /** Takes a qualified name. False also without the table. */
-    public static boolean hasColumn(Connection sql, String table, String column) throws SQLException {
+    public static boolean hasColumn(Connection sql, String table, String column)
+            throws SQLException {
         String query = "SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = ?";
         return finds(sql, query, table, column);
     }

@@ -6,8 +6,6 @@ import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.http.internal.message.Problem;
-import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.routes.EntityRoutes;
 import io.ringfence.http.internal.routes.GroupRoutes;
 import io.ringfence.http.internal.routes.InitRoute;
@@ -15,17 +13,7 @@ import io.ringfence.http.internal.routes.InspectorRoutes;
 import io.ringfence.http.internal.routes.PartitionRoutes;
 import io.ringfence.http.internal.routes.PartitionSite;
 import io.ringfence.http.internal.routes.PartitionTransferRoutes;
-import io.ringfence.http.internal.server.Access;
-import io.ringfence.http.internal.server.BrowserGuard;
-import io.ringfence.http.internal.server.ConnectionSettings;
-import io.ringfence.http.internal.server.Connections;
-import io.ringfence.http.internal.server.CurrentTokens;
-import io.ringfence.http.internal.server.Dispatcher;
-import io.ringfence.http.internal.server.Draining;
-import io.ringfence.http.internal.server.Exchanges;
-import io.ringfence.http.internal.server.Exposure;
 import io.ringfence.http.internal.server.GroupPaths;
-import io.ringfence.http.internal.server.Guard;
 import io.ringfence.http.internal.server.HttpServer;
 import io.ringfence.http.internal.server.HttpSettings;
 import io.ringfence.http.internal.server.Listening;
@@ -34,24 +22,12 @@ import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Peers;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
-import io.ringfence.http.internal.server.TlsEngines;
 import io.ringfence.http.internal.status.NodeReadinessRoutes;
 import io.ringfence.http.internal.status.StatusRoutes;
-import io.ringfence.http.tls.ServerTls;
-import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.internal.runtime.Trial;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.SocketAddress;
-import java.net.InetSocketAddress;
-import java.nio.channels.UnresolvedAddressException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,12 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -142,7 +112,9 @@ public record HostServer(HttpServer server, Map<HostedGroup<?, ?>, Routes> route
                 new PartitionTransferRoutes(settings, group).addTo(routes);
                 NodeReadinessRoutes.addForPartitions(group, routes);
                 Function<OperatedGroup<?, ?>, Routes> assembling =
-                        one -> GroupRoutes.forOperators(settings, group.name(), one, names, metrics);
+                        one ->
+                                GroupRoutes.forOperators(
+                                        settings, group.name(), one, names, metrics);
                 for (int p = 0; p < hosted.count(); p++) {
                     all.put(
                             Partition.name(group.name(), p),

@@ -144,8 +144,7 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
                     }
                     return states;
                 };
-        return Sql.first(sql, reader, query, key, id, key, id, key)
-                .orElseGet(JSON::objectNode);
+        return Sql.first(sql, reader, query, key, id, key, id, key).orElseGet(JSON::objectNode);
     }
 
     /** The entity's partition among each number of partitions that the group may have had. */

@@ -1,23 +1,14 @@
 package io.ringfence.internal.table;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.ringfence.entity.internal.Kind;
 import io.ringfence.fence.internal.Sql;
-import io.ringfence.internal.table.HistoryRows.State;
 import io.ringfence.outbox.internal.HandlerTransaction;
 import io.ringfence.outbox.internal.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Writes a table of states, and calls its handler. */
 record StateWriter<S>(TableDefinition<S> table) {
@@ -36,7 +27,6 @@ record StateWriter<S>(TableDefinition<S> table) {
     interface Statements {
         void run() throws SQLException;
     }
-
 
     /**
      * Deletes first, because another key may have taken over a unique value.
@@ -57,8 +47,7 @@ record StateWriter<S>(TableDefinition<S> table) {
     private void delete(Connection sql, List<RowChange<S>> deletions) throws SQLException {
         if (deletions.isEmpty()) return;
         String references = "SELECT FROM pg_constraint WHERE confrelid = ?::regclass";
-        if (table.handler().isPresent()
-                && Sql.finds(sql, references, table.states())) {
+        if (table.handler().isPresent() && Sql.finds(sql, references, table.states())) {
             handle(sql, deletions);
             table.transactions().ifPresent(Transactions::flush);
         }

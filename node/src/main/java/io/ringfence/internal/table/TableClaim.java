@@ -18,7 +18,8 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
     /**
      * The partition's group.
      *
-     * @param origin the first entry of a restored or recovered group; otherwise {@code EntryId.ZERO}
+     * @param origin the first entry of a restored or recovered group; otherwise {@code
+     *     EntryId.ZERO}
      * @param handedOver whether the group started from a frozen backup
      */
     record Claimant(String owner, int partitions, EntryId origin, boolean handedOver) {}
@@ -60,7 +61,8 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
     /** The positions of a table that has none. */
     TablePosition first(boolean isEmpty) {
         Start start = isEmpty ? Start.EMPTY : Start.UNKNOWN;
-        return new TablePosition(null, start, group.partitions(), "", null, false, Progress.NONE, null);
+        return new TablePosition(
+                null, start, group.partitions(), "", null, false, Progress.NONE, null);
     }
 
     /** Whether {@link #resume} can take that position. */
@@ -83,7 +85,8 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
         // Any former partition may have had keys of this one.
         String common = others.stream().allMatch(this::hasThisLayout) ? writer.layout() : "";
         boolean recorded = others.stream().allMatch(TablePosition::history);
-        return new TablePosition(null, start, group.partitions(), common, null, recorded, oldest, null);
+        return new TablePosition(
+                null, start, group.partitions(), common, null, recorded, oldest, null);
     }
 
     private boolean hasThisLayout(TablePosition other) {
@@ -136,14 +139,16 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
         if (found.start() == Start.EMPTY) {
             if (log.base().index() == 0) return new Resumed(own, Optional.empty());
             return new Resumed(
-                    own.with(log.base(), null).refilling(false, log.base().index(), 0), Optional.of(0L));
+                    own.with(log.base(), null).refilling(false, log.base().index(), 0),
+                    Optional.of(0L));
         }
         long sinceMillis = found.history() ? found.progress().stampMillis() : 0;
         if (found.start() == Start.HANDED_OVER) {
             own = own.with(Progress.at(group.origin(), log.base().stampMillis()), Refill.CHECK);
         }
         Optional<Long> startsHistory = found.history() ? Optional.empty() : Optional.of(0L);
-        boolean missed = found.start() == Start.UNKNOWN || own.progress().index() < log.base().index();
+        boolean missed =
+                found.start() == Start.UNKNOWN || own.progress().index() < log.base().index();
         if (found.start() == null && !missed) {
             return new Resumed(afterRelease(found, own), startsHistory);
         }

@@ -5,18 +5,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.fence.internal.Sql;
 import io.ringfence.internal.table.HistoryRows.State;
-import io.ringfence.outbox.internal.HandlerTransaction;
-import io.ringfence.outbox.internal.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Reads a table of states, in portions that fit one transaction. */
@@ -122,8 +117,7 @@ final class TableRows<S> {
     static long changedMillis(Connection sql, TableDefinition<?> table, String key)
             throws SQLException {
         String query = "SELECT %s FROM %s WHERE key = ?".formatted(CHANGED_MILLIS, table.states());
-        return Sql.first(sql, row -> row.getLong(1), query, SqlText.key(key))
-                .orElse(-1L);
+        return Sql.first(sql, row -> row.getLong(1), query, SqlText.key(key)).orElse(-1L);
     }
 
     /**

@@ -1,23 +1,9 @@
 package io.ringfence.internal.table;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.ringfence.entity.internal.Kind;
 import io.ringfence.fence.internal.Sql;
-import io.ringfence.internal.table.HistoryRows.State;
-import io.ringfence.outbox.internal.HandlerTransaction;
-import io.ringfence.outbox.internal.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Creates and extends a table of states and its history. */
 record TableSchema(TableDefinition<?> table, HistoryRows history) {

@@ -2,7 +2,6 @@ package io.ringfence.outbox.internal;
 
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
-import io.ringfence.fence.internal.SearchPath;
 import io.ringfence.fence.internal.SearchPath.Owner;
 import io.ringfence.fence.internal.Sql;
 import io.ringfence.fence.internal.SqlTimeouts;
@@ -11,7 +10,6 @@ import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.EventId;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -179,7 +177,10 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
         Map<String, EventId> all = new TreeMap<>();
         for (String group : attempt.retired()) {
             String row = group + "/" + outbox;
-all.put(group, Sql.first(sql, SqlTarget::event, READ.formatted(table), row).orElse(EventId.ZERO));
+            all.put(
+                    group,
+                    Sql.first(sql, SqlTarget::event, READ.formatted(table), row)
+                            .orElse(EventId.ZERO));
         }
         return all;
     }
@@ -209,29 +210,31 @@ all.put(group, Sql.first(sql, SqlTarget::event, READ.formatted(table), row).orEl
     }
 
     private static Position lock(Connection sql, String table, String row) throws SQLException {
-        Sql.Row<Position> reader = found -> new Position(event(found), found.getLong(4), owner(sql, table, row));
-return Sql.first(sql, reader, READ.formatted(table) + " FOR UPDATE", row).orElseThrow(() -> deleted(row));
+        Sql.Row<Position> reader =
+                found -> new Position(event(found), found.getLong(4), owner(sql, table, row));
+        return Sql.first(sql, reader, READ.formatted(table) + " FOR UPDATE", row)
+                .orElseThrow(() -> deleted(row));
     }
 
     /** A statement of its own, which sees what the previous holder of the lock has committed. */
     private static Optional<UUID> owner(Connection sql, String table, String row)
             throws SQLException {
         Sql.Row<UUID> reader = found -> new UUID(found.getLong(1), found.getLong(2));
-return Sql.first(sql, reader, READ.formatted(table), row + OWNER);
+        return Sql.first(sql, reader, READ.formatted(table), row + OWNER);
     }
 
     private static void advance(Connection sql, String table, String row, Position to)
             throws SQLException {
         long epoch = to.event().entry().epoch().value();
-long index = to.event().entry().index().value();
-Object[] values = {epoch, index, to.event().position(), to.timeMillis(), row};
-if (Sql.update(sql, ADVANCE.formatted(table), values) == 0) throw deleted(row);
+        long index = to.event().entry().index().value();
+        Object[] values = {epoch, index, to.event().position(), to.timeMillis(), row};
+        if (Sql.update(sql, ADVANCE.formatted(table), values) == 0) throw deleted(row);
     }
 
     private static void claim(Connection sql, String table, String row, UUID owner)
             throws SQLException {
         long high = owner.getMostSignificantBits();
-Sql.update(sql, CLAIM.formatted(table), row + OWNER, high, owner.getLeastSignificantBits());
+        Sql.update(sql, CLAIM.formatted(table), row + OWNER, high, owner.getLeastSignificantBits());
     }
 
     private static SQLException deleted(String row) {

@@ -31,7 +31,6 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -141,8 +140,8 @@ public final class JournalInspection implements AutoCloseable {
     public List<String> persistenceIds() {
         String chunks = version < 2 ? "" : " UNION SELECT persistence_id FROM ringfence_chunk";
         try {
-return Sql.query(connection, row -> row.getString(1), OWNERS + chunks + " ORDER BY 1");
-} catch (SQLException e) {
+            return Sql.query(connection, row -> row.getString(1), OWNERS + chunks + " ORDER BY 1");
+        } catch (SQLException e) {
             throw failure("list the persistence ids", e);
         }
     }

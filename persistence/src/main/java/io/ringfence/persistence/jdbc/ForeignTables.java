@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.StartupException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -86,8 +85,8 @@ public final class ForeignTables {
             throws SQLException {
         String query = "SELECT FROM " + table + " WHERE persistence_id = ANY (?::text[])";
         try {
-return Sql.finds(connection, query, (Object) ids.toArray(String[]::new));
-} catch (SQLException e) {
+            return Sql.finds(connection, query, (Object) ids.toArray(String[]::new));
+        } catch (SQLException e) {
             // SQLSTATE class 42 is an unknown name or a missing privilege, and 3F a missing schema.
             if (String.valueOf(e.getSQLState()).matches("(42|3F).*")) return false;
             throw e;

@@ -130,11 +130,15 @@ public final class AdvisoryLockConnection implements AutoCloseable {
      */
     public Optional<Holder> holder() throws SQLException {
         return Sql.first(connection, this::holder, HOLDER, keys.element(), keys.element());
-}
+    }
 
-private Holder holder(ResultSet row) throws SQLException {
-if (row.getInt(1) == pid) throw new StartupException(SHARED);
-return new Holder(row.getInt(1), Optional.ofNullable(row.getString(2)), Optional.ofNullable(row.getString(3)), Optional.ofNullable(row.getObject(4, OffsetDateTime.class)));
+    private Holder holder(ResultSet row) throws SQLException {
+        if (row.getInt(1) == pid) throw new StartupException(SHARED);
+        return new Holder(
+                row.getInt(1),
+                Optional.ofNullable(row.getString(2)),
+                Optional.ofNullable(row.getString(3)),
+                Optional.ofNullable(row.getObject(4, OffsetDateTime.class)));
     }
 
     /** Takes the next lock if it is free. */

@@ -4,7 +4,6 @@ import akka.persistence.jdbc.config.EventJournalTableConfiguration;
 import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.jdbc.ForeignTables;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +51,7 @@ final class JournalContinuity {
 
     private void require(PreparedStatement insert, String id, long event) throws SQLException {
         if (Sql.first(insert.getConnection(), row -> true, query, id, event, id, event).isEmpty()) {
-throw new SQLException("the database has lost event " + event + " of " + id);
-}
+            throw new SQLException("the database has lost event " + event + " of " + id);
+        }
     }
 }

@@ -3,8 +3,6 @@ package io.ringfence.persistence.postgres;
 import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.Database;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
@@ -111,8 +109,14 @@ public final class PlannerStatistics {
 
     private static List<Skipped> skipped(Connection sql, String table, String column)
             throws SQLException {
-        Sql.Row<Skipped> reader = row -> new Skipped(row.getString(1), row.getBoolean(2), row.getBoolean(3), row.getString(4));
-return Sql.query(sql, reader, SKIPPED, table, column);
+        Sql.Row<Skipped> reader =
+                row ->
+                        new Skipped(
+                                row.getString(1),
+                                row.getBoolean(2),
+                                row.getBoolean(3),
+                                row.getString(4));
+        return Sql.query(sql, reader, SKIPPED, table, column);
     }
 
     /** Rewrites nothing, and creates the indexes on expressions of those columns again. */

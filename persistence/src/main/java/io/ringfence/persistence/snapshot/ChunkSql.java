@@ -6,10 +6,7 @@ import io.ringfence.protocol.EntryId;
 import java.nio.ByteBuffer;
 import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -96,8 +93,17 @@ public record ChunkSql(String persistenceId, boolean knowsFiles) {
     public Optional<Integer> insert(
             Connection connection, long claim, Key key, int number, ChunkFiles.Placed chunk)
             throws SQLException {
-        Object[] values = parameters(persistenceId, claim, key, number, chunk.crc32c(), chunk.inRow(), chunk.file(), chunk.fileBytes());
-return whileHeld(connection, row -> row.getInt(2), INSERT, values);
+        Object[] values =
+                parameters(
+                        persistenceId,
+                        claim,
+                        key,
+                        number,
+                        chunk.crc32c(),
+                        chunk.inRow(),
+                        chunk.file(),
+                        chunk.fileBytes());
+        return whileHeld(connection, row -> row.getInt(2), INSERT, values);
     }
 
     /**
@@ -107,7 +113,7 @@ return whileHeld(connection, row -> row.getInt(2), INSERT, values);
     boolean rekey(Connection connection, long claim, Key draft, String name, int from, int to)
             throws SQLException {
         Object[] values = parameters(persistenceId, claim, name, draft, from, to, name);
-return whileHeld(connection, row -> true, REKEY, values).isPresent();
+        return whileHeld(connection, row -> true, REKEY, values).isPresent();
     }
 
     /**
@@ -128,11 +134,11 @@ return whileHeld(connection, row -> true, REKEY, values).isPresent();
             Connection connection, long claim, Key key, int from, int to, int max)
             throws SQLException {
         Object[] values = parameters(persistenceId, claim, key, key, from, to, max);
-return whileHeld(connection, row -> texts(row.getArray(2)), DELETE, values);
-}
+        return whileHeld(connection, row -> texts(row.getArray(2)), DELETE, values);
+    }
 
-private static List<String> texts(Array array) throws SQLException {
-return array == null ? List.of() : List.of((String[]) array.getArray());
+    private static List<String> texts(Array array) throws SQLException {
+        return array == null ? List.of() : List.of((String[]) array.getArray());
     }
 
     public Optional<Stored> read(Connection connection, Key key, int number) throws SQLException {
@@ -143,20 +149,21 @@ return array == null ? List.of() : List.of((String[]) array.getArray());
     Optional<Stored> read(Connection connection, Key key, int number, ChunkFiles files)
             throws SQLException {
         String query = READ.formatted(knowsFiles ? "file" : "NULL");
-        Sql.Row<Stored> reader = row -> {
-String file = row.getString(3);
-if (file == null) return new Stored(row.getInt(1), row.getBytes(2));
-Optional<byte[]> direct = files.read(file);
-byte[] payload = direct.isPresent() ? direct.get() : readFile(connection, file);
-return new Stored(row.getInt(1), payload);
-};
-return Sql.first(connection, reader, query, parameters(key, number));
+        Sql.Row<Stored> reader =
+                row -> {
+                    String file = row.getString(3);
+                    if (file == null) return new Stored(row.getInt(1), row.getBytes(2));
+                    Optional<byte[]> direct = files.read(file);
+                    byte[] payload = direct.isPresent() ? direct.get() : readFile(connection, file);
+                    return new Stored(row.getInt(1), payload);
+                };
+        return Sql.first(connection, reader, query, parameters(key, number));
     }
 
     /** Returns an empty array if the file does not exist. */
     private static byte[] readFile(Connection connection, String file) throws SQLException {
         byte[] payload = Sql.one(connection, row -> row.getBytes(1), READ_FILE, file);
-return payload == null ? new byte[0] : payload;
+        return payload == null ? new byte[0] : payload;
     }
 
     /** All files that rows of any replica refer to. */
@@ -167,17 +174,19 @@ return payload == null ? new byte[0] : payload;
     /** The numbers of the existing chunks in that range. */
     BitSet numbers(Connection connection, Key key, int from, int to) throws SQLException {
         BitSet found = new BitSet();
-Sql.query(connection, row -> row.getInt(1), NUMBERS, parameters(key, from, to)).forEach(found::set);
-return found;
+        Sql.query(connection, row -> row.getInt(1), NUMBERS, parameters(key, from, to))
+                .forEach(found::set);
+        return found;
     }
 
     /** Ordered by entry id. Reads no payload. */
     List<Summary> summaries(Connection connection) throws SQLException {
-        Sql.Row<Summary> reader = row -> {
-Key key = new Key(EntryId.of(row.getLong(1), row.getLong(2)), row.getString(3));
-return new Summary(key, row.getInt(4), row.getLong(5));
-};
-return Sql.query(connection, reader, SUMMARIES, persistenceId);
+        Sql.Row<Summary> reader =
+                row -> {
+                    Key key = new Key(EntryId.of(row.getLong(1), row.getLong(2)), row.getString(3));
+                    return new Summary(key, row.getInt(4), row.getLong(5));
+                };
+        return Sql.query(connection, reader, SUMMARIES, persistenceId);
     }
 
     /** Replaces each key by the four parameters of {@link #KEY}. */
@@ -186,7 +195,12 @@ return Sql.query(connection, reader, SUMMARIES, persistenceId);
         for (Object value : values) {
             if (value instanceof Key key) {
                 EntryId id = key.entryId();
-                Collections.addAll(all, persistenceId, id.epoch().value(), id.index().value(), key.contentKey());
+                Collections.addAll(
+                        all,
+                        persistenceId,
+                        id.epoch().value(),
+                        id.index().value(),
+                        key.contentKey());
             } else {
                 all.add(value);
             }
@@ -195,7 +209,9 @@ return Sql.query(connection, reader, SUMMARIES, persistenceId);
     }
 
     /** Runs a statement that starts with {@link #HELD}. Empty if another process has the claim. */
-    private static <T> Optional<T> whileHeld(Connection connection, Sql.Row<T> reader, String statement, Object[] parameters) throws SQLException {
+    private static <T> Optional<T> whileHeld(
+            Connection connection, Sql.Row<T> reader, String statement, Object[] parameters)
+            throws SQLException {
         Sql.Row<T> ifHeld = row -> row.getInt(1) == 0 ? null : reader.read(row);
         return Optional.ofNullable(Sql.one(connection, ifHeld, statement, parameters));
     }

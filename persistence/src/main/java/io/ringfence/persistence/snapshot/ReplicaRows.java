@@ -7,16 +7,11 @@ import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.ReplicaId;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -80,8 +75,8 @@ public record ReplicaRows(Database database) {
      */
     public Set<String> stored(List<String> persistenceIds) {
         try (Connection connection = database.connect(TIMEOUT)) {
-Object ids = persistenceIds.toArray(String[]::new);
-return Set.copyOf(texts(connection, STORED, ids));
+            Object ids = persistenceIds.toArray(String[]::new);
+            return Set.copyOf(texts(connection, STORED, ids));
         } catch (SQLException e) {
             throw new ChunkFailure.Unavailable("looking for replicas: " + e.getMessage(), e);
         }
@@ -109,10 +104,10 @@ return Set.copyOf(texts(connection, STORED, ids));
      */
     public List<Long> before(List<Bound> bounds) {
         try (Connection connection = database.connect(TIMEOUT)) {
-String[] ids = bounds.stream().map(Bound::persistenceId).toArray(String[]::new);
-long[] events = bounds.stream().mapToLong(Bound::event).toArray();
-long[] entries = bounds.stream().mapToLong(Bound::entry).toArray();
-return Sql.query(connection, row -> row.getLong(1), OLDER, ids, events, entries);
+            String[] ids = bounds.stream().map(Bound::persistenceId).toArray(String[]::new);
+            long[] events = bounds.stream().mapToLong(Bound::event).toArray();
+            long[] entries = bounds.stream().mapToLong(Bound::entry).toArray();
+            return Sql.query(connection, row -> row.getLong(1), OLDER, ids, events, entries);
         } catch (SQLException e) {
             throw new ChunkFailure.Unavailable("counting old rows: " + e.getMessage(), e);
         }
@@ -129,7 +124,7 @@ return Sql.query(connection, row -> row.getLong(1), OLDER, ids, events, entries)
         try (Connection connection = database.connect(TIMEOUT)) {
             connection.setAutoCommit(false);
             Object[] ids = Collections.nCopies(4, persistenceId).toArray();
-List<String> files = texts(connection, DELETE, ids);
+            List<String> files = texts(connection, DELETE, ids);
             // The lock's own session must stay free, because every response waits for it.
             if (ownership instanceof ChunkConnections.LockSession lock) {
                 lock.run(doing, session -> Sql.finds(session, "SELECT 1"));
@@ -142,7 +137,10 @@ List<String> files = texts(connection, DELETE, ids);
     }
 
     /** The values of the first column that are not null. */
-    private static List<String> texts(Connection connection, String query, Object... parameters) throws SQLException {
-        return Sql.query(connection, row -> row.getString(1), query, parameters).stream().filter(Objects::nonNull).toList();
+    private static List<String> texts(Connection connection, String query, Object... parameters)
+            throws SQLException {
+        return Sql.query(connection, row -> row.getString(1), query, parameters).stream()
+                .filter(Objects::nonNull)
+                .toList();
     }
 }

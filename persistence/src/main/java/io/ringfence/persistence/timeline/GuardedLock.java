@@ -10,7 +10,6 @@ import io.ringfence.persistence.journal.StoreIdentity;
 import io.ringfence.persistence.snapshot.ChunkConnections;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -156,8 +155,8 @@ public final class GuardedLock
 
         private int stamp(Connection session) throws SQLException {
             int rows = Sql.update(session, STAMP, STAMP_PREFIX + id, timeline.digest());
-stamps.put(STAMP_PREFIX + id, timeline.digest());
-return rows;
+            stamps.put(STAMP_PREFIX + id, timeline.digest());
+            return rows;
         }
 
         @Override

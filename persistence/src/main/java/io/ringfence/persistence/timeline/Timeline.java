@@ -3,9 +3,7 @@ package io.ringfence.persistence.timeline;
 import io.ringfence.fence.internal.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.UUID;
 
 /**

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 /**
- * Parses users' JSON. It rejects duplicate keys and trailing content, which would
- * otherwise be lost silently.
+ * Parses users' JSON. It rejects duplicate keys and trailing content, which would otherwise be lost
+ * silently.
  */
 public final class StrictJson {
     private static final ObjectMapper MAPPER =

@@ -20,15 +20,11 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
      * @throws TlsException if the files are unreadable, do not match, or are not currently valid
      */
     public static Identity read(Path certificate, Path key) {
-        Identity read =
-                new Identity(Pem.certificates(certificate), Pem.privateKey(key));
+        Identity read = new Identity(Pem.certificates(certificate), Pem.privateKey(key));
         requireValid(certificate, read.certificate());
         if (!read.keyMatchesCertificate()) {
             throw new TlsException(
-                    "the key in "
-                            + key
-                            + " is not that of the certificate in "
-                            + certificate);
+                    "the key in " + key + " is not that of the certificate in " + certificate);
         }
         return read;
     }

@@ -3,8 +3,6 @@ package io.ringfence.http.internal.routes;
 import io.ringfence.GroupHandle;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Outcome.Done;
-import io.ringfence.api.Outcome.Rejected;
-import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Refusal;
@@ -20,9 +18,7 @@ import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.machines.TimestampCommand.Take;
 import io.ringfence.machines.TimestampReply.Taken;
-import io.ringfence.protocol.Rejection;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/timestamps}: allocates timestamps. */

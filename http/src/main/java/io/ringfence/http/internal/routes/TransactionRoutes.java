@@ -1,6 +1,5 @@
 package io.ringfence.http.internal.routes;
 
-import io.ringfence.api.Outcome;
 import io.ringfence.api.Outcome.Done;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Response;
@@ -17,14 +16,12 @@ import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryCommand.Delete;
 import io.ringfence.machines.RegistryCommand.Get;
 import io.ringfence.machines.RegistryCommand.Put;
-import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.machines.Transaction;
 import io.ringfence.machines.Transaction.Check;
 import io.ringfence.machines.TransactionReply;
 import io.ringfence.protocol.InSession;
-import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +30,6 @@ import java.util.concurrent.CompletionStage;
 final class TransactionRoutes {
     /** A transaction may be several times larger in JSON than as a command. */
     private static final int BODY_BYTES_MAX = 2 * 1024 * 1024;
-
-
 
     private final HttpSettings settings;
     private final OperatedGroup<SuiteCommand, SuiteReply> group;

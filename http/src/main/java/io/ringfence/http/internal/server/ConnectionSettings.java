@@ -7,9 +7,7 @@ import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.MemoryBudget.Buffer;
 import java.time.Duration;
 
-/**
- * The connection settings under {@code ringfence.http}, which {@code reference.conf} documents.
- */
+/** The connection settings under {@code ringfence.http}, which {@code reference.conf} documents. */
 public record ConnectionSettings(
         Duration idle,
         Duration linger,
@@ -25,8 +23,7 @@ public record ConnectionSettings(
                 http.getDuration("linger-timeout"),
                 http.getInt("max-connections"),
                 http.getInt("backlog"),
-                Math.toIntExact(
-                        http.getBytes("max-uri-length")),
+                Math.toIntExact(http.getBytes("max-uri-length")),
                 http.getString("server-header"),
                 new MemoryBudget(
                                 SettingsTree.budgetBytes(config, Runtime.getRuntime().maxMemory()),

@@ -22,7 +22,7 @@ public final class CurrentTokens {
     }
 
     /** {@link SessionIds} explains why an admin token is required. */
-    private static Token checked(Tokens tokens, Tokens earlier) {
+    private static Tokens checked(Tokens tokens, Tokens earlier) {
         tokens.requireWhole(earlier);
         if (!tokens.unrestricted().isEmpty()) return tokens;
         throw new IllegalArgumentException(
@@ -30,7 +30,7 @@ public final class CurrentTokens {
                         .formatted(tokens.file().orElseThrow()));
     }
 
-    public Token get() {
+    public Tokens get() {
         return current;
     }
 

@@ -1,13 +1,8 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
-import io.ringfence.HostedGroup;
-import io.ringfence.api.internal.Partition;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.config.CertificateExpiry;
-import io.ringfence.machines.Suite;
-import io.ringfence.machines.SuiteCommand;
-import io.ringfence.machines.SuiteReply;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -17,21 +12,14 @@ import io.vertx.core.net.SocketAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,21 +73,13 @@ public final class HttpServer implements AutoCloseable {
         ConnectionSettings settings = ConnectionSettings.of(config);
         Optional<CurrentTokens> tokens = tokens(listening);
         Dispatcher dispatcher =
-                new Dispatcher(
-                        new Guard(tokens, hidden), BrowserGuard.of(config, listening));
+                new Dispatcher(new Guard(tokens, hidden), BrowserGuard.of(config, listening));
         Duration reload = config.getDuration("ringfence.http.token-reload");
         Draining draining = new Draining(first);
         Vertx vertx = Vertx.vertx(singleThreadOptions());
         Connections connections = new Connections(vertx, settings.max());
         Exchanges exchanges =
-                new Exchanges(
-                        vertx,
-                        site,
-                        dispatcher,
-                        draining,
-                        metrics,
-                        connections,
-                        settings);
+                new Exchanges(vertx, site, dispatcher, draining, metrics, connections, settings);
         tokens.filter(current -> current.get().file().isPresent())
                 .ifPresent(current -> reloadPeriodically(vertx, current, reload, exchanges));
         watchCertificate(vertx, listening, metrics);
@@ -122,8 +102,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private static void watchCertificate(
-            Vertx vertx, Listening listening, NodeMetrics metrics) {
+    private static void watchCertificate(Vertx vertx, Listening listening, NodeMetrics metrics) {
         var expiry =
                 new CertificateExpiry(
                         listening.tls().map(ServerTls::certificate).stream().toList());

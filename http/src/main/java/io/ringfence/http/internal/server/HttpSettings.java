@@ -28,9 +28,7 @@ public record HttpSettings(
                 Math.toIntExact(config.getBytes("ringfence.registry.value-bytes-max")));
     }
 
-    /**
-     * For operator requests, which may have to wait until a replica has caught up.
-     */
+    /** For operator requests, which may have to wait until a replica has caught up. */
     public HttpSettings forOperators() {
         return new HttpSettings(
                 operatorTimeout, operatorTimeout, operatorTimeout, keepAlive, valueBytesMax);

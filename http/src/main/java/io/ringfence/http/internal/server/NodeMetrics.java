@@ -130,9 +130,7 @@ public final class NodeMetrics implements AutoCloseable {
         return registry;
     }
 
-    /**
-     * All metrics, in the Prometheus text format 0.0.4.
-     */
+    /** All metrics, in the Prometheus text format 0.0.4. */
     public String text() {
         return registry.scrape();
     }

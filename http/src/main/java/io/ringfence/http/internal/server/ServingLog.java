@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/**
- * The recent history of this node's serving state. Thread-safe.
- */
+/** The recent history of this node's serving state. Thread-safe. */
 public final class ServingLog {
     private static final int KEPT_MAX = 50;
 

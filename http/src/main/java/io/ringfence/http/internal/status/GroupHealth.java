@@ -1,9 +1,7 @@
 package io.ringfence.http.internal.status;
 
-import io.ringfence.ClockStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.VersionStatus;
 import io.ringfence.internal.context.ReplicaIdentity.Stranger;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
@@ -11,7 +9,9 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,52 +50,50 @@ record GroupHealth(State state, String summary, List<String> missing) {
     private static final Set<ReplicaRole> HEALTHY_ROLES =
             Set.of(ReplicaRole.LEADER, ReplicaRole.FOLLOWER, ReplicaRole.LEARNER);
 
+    static GroupHealth of(List<ReplicaStatus> replicas, ServingState serving) {
+        return of(replicas, serving, List.of());
+    }
+
     /**
      * @param replicas all replicas that this node knows
      * @param serving this node's view of the leader
+     * @param strangers the nodes of other groups of this name, which often are why it does not
+     *     serve
      */
-    static GroupHealth of(List<ReplicaStatus> replicas, ServingState serving) {
-        if (serving instanceof ServingState.Poisoned s) {
-            return new GroupHealth(State.POISONED, "This node has failed: " + s.cause(), List.of());
-        }
+    static GroupHealth of(
+            List<ReplicaStatus> replicas, ServingState serving, List<Stranger> strangers) {
         Optional<Members> members = members(replicas).map(NamedMembers::members);
-        if (members.isPresent()) {
-            return of(members.get(), sound(replicas), serving)
-                    .degradedBy("Quarantined", quarantined(replicas))
-                    .degradedBy("Halted", halted(replicas))
-                    .degradedBy("Rolled back", RollbackHealth.of(replicas).stream().toList())
-                    .degradedBy("Snapshots fail", failingSnapshots(replicas))
-                    .degradedBy("Outboxes are blocked", DeliveryHealth.blockedOutboxes(replicas))
-                    .degradedBy("Tasks have not returned", DeliveryHealth.overdueTasks(replicas))
-                    .full(shortages(replicas, true))
-                    .warning(warnings(replicas));
+        boolean failed = serving instanceof ServingState.Poisoned;
+        Troubles troubles =
+                Troubles.of(failed || members.isEmpty() ? List.of() : replicas, strangers);
+        GroupHealth own =
+                members.isPresent() && !failed
+                        ? ofMembers(members.get(), replicas, serving, troubles)
+                        : ofNode(serving, List.of());
+        List<String> sentences = new ArrayList<>(List.of(own.summary));
+        sentences.addAll(troubles.strangers());
+        troubles.warning().ifPresent(sentences::add);
+        return new GroupHealth(own.state, String.join(". ", sentences), own.missing);
+    }
+
+    /** What this node's view of the leader says alone. */
+    private static GroupHealth ofNode(ServingState serving, List<String> missing) {
+        if (serving instanceof ServingState.Poisoned s) {
+            return new GroupHealth(State.POISONED, "This node has failed: " + s.cause(), missing);
         }
-        if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());
+        if (serving instanceof ServingState.NotServing s) {
+            return new GroupHealth(State.NOT_SERVING, "Not serving: " + s.reason(), missing);
+        }
         String waits = "The group serves. The replica on this node is not a member yet";
-        return new GroupHealth(State.DEGRADED, waits, List.of());
+        return new GroupHealth(State.DEGRADED, waits, missing);
     }
 
-    /** Names the nodes of other groups of this name, which often are why it does not serve. */
-    GroupHealth with(List<Stranger> strangers) {
-        List<String> present = sentences(strangers, true);
-        if (present.isEmpty()) return warning(sentences(strangers, false));
-        return new GroupHealth(
-                        state == State.HEALTHY ? State.DEGRADED : state,
-                        summary.replace("Healthy:", "Degraded:")
-                                + ". "
-                                + String.join(". ", present),
-                        missing)
-                .warning(sentences(strangers, false));
-    }
-
-    static List<String> sentences(List<Stranger> strangers, boolean present) {
-        return strangers.stream()
-                .filter(each -> each.present() == present)
-                .map(Stranger::sentence)
-                .toList();
-    }
-
-    private static GroupHealth of(Members members, Set<ReplicaId> sound, ServingState serving) {
+    private static GroupHealth ofMembers(
+            Members members,
+            List<ReplicaStatus> replicas,
+            ServingState serving,
+            Troubles troubles) {
+        Set<ReplicaId> sound = sound(replicas);
         List<Set<ReplicaId>> majorities = majorities(members);
         Set<ReplicaId> voters = new TreeSet<>();
         majorities.forEach(voters::addAll);
@@ -105,97 +103,35 @@ record GroupHealth(State state, String summary, List<String> missing) {
         if (spare < 0) {
             return new GroupHealth(State.NO_QUORUM, "No quorum: " + absent(missing), missing);
         }
-        if (serving instanceof ServingState.NotServing s) return notServing(s, missing);
-        State state = missing.isEmpty() ? State.HEALTHY : State.DEGRADED;
-        String summary =
-                "%s: %d of %d replicas, %s"
-                        .formatted(
-                                missing.isEmpty() ? "Healthy" : "Degraded",
-                                voters.size() - missing.size(),
-                                voters.size(),
-                                outlook(spare, missing.isEmpty()));
-        return new GroupHealth(state, summary, missing);
-    }
-
-    /** Each quarantined replica that responds, with the reason. */
-    private static List<String> quarantined(List<ReplicaStatus> replicas) {
-        return replicas.stream()
-                .filter(each -> each.reachable() && each.quarantine().isPresent())
-                .map(each -> each.replica() + " (" + each.quarantine().orElseThrow() + ")")
-                .toList();
-    }
-
-    /** Replicas that store entries and vote, but cannot apply the entries. */
-    private static List<String> halted(List<ReplicaStatus> replicas) {
-        return replicas.stream()
-                .filter(each -> each.versions().flatMap(VersionStatus::halted).isPresent())
-                .map(ReplicaStatus::replica)
-                .toList();
-    }
-
-    private static List<String> failingSnapshots(List<ReplicaStatus> replicas) {
-        return replicas.stream()
-                .filter(each -> each.snapshotFailure().isPresent())
-                .map(ReplicaStatus::replica)
-                .toList();
-    }
-
-    private GroupHealth degradedBy(String trouble, List<String> replicas) {
-        if (replicas.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
-        String longer = summary + ". " + trouble + ": " + String.join(", ", replicas);
-        return new GroupHealth(State.DEGRADED, longer.replace("Healthy:", "Degraded:"), missing);
-    }
-
-    /** A sentence for each heap and disk that is full, or else for each that is filling up. */
-    static List<String> shortages(List<ReplicaStatus> replicas, boolean full) {
-        List<String> all = new ArrayList<>();
-        for (ReplicaStatus each : replicas) {
-            each.heap()
-                    .filter(heap -> heap.isFull() == full)
-                    .flatMap(heap -> heap.warning(each.replica()))
-                    .ifPresent(all::add);
-            each.process()
-                    .filter(process -> each.reachable() && process.isDiskFull() == full)
-                    .flatMap(process -> process.diskWarning(each.replica()))
-                    .ifPresent(all::add);
+        if (serving instanceof ServingState.NotServing) return ofNode(serving, missing);
+        List<String> sentences = new ArrayList<>();
+        // Comes first, because clients notice it.
+        if (!troubles.full().isEmpty()) {
+            sentences.add(
+                    String.join("; ", troubles.full()) + ". Commands that add data are rejected");
         }
-        return all;
+        int present = voters.size() - missing.size();
+        sentences.add(
+                "%d of %d replicas, %s"
+                        .formatted(present, voters.size(), outlook(spare, missing.isEmpty())));
+        sentences.addAll(faults(replicas));
+        boolean healthy =
+                missing.isEmpty() && sentences.size() == 1 && troubles.strangers().isEmpty();
+        String summary = (healthy ? "Healthy: " : "Degraded: ") + String.join(". ", sentences);
+        return new GroupHealth(healthy ? State.HEALTHY : State.DEGRADED, summary, missing);
     }
 
-    /** Comes first in the summary, because clients notice it. */
-    private GroupHealth full(List<String> nodes) {
-        if (nodes.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
-        String replicas = summary.substring(summary.indexOf(": ") + 2);
-        String cause = String.join("; ", nodes) + ". Commands that add data are rejected. ";
-        return new GroupHealth(State.DEGRADED, "Degraded: " + cause + replicas, missing);
-    }
-
-    static List<String> warnings(List<ReplicaStatus> replicas) {
-        List<String> all = new ArrayList<>(shortages(replicas, false));
-        clock(replicas).map(ClockStatus::warnings).ifPresent(all::addAll);
-        all.addAll(DeliveryHealth.deadLetters(replicas));
-        return all;
-    }
-
-    /**
-     * A wrong clock, a heap that is filling up and dead letters stop nothing, so the state stays.
-     */
-    private GroupHealth warning(List<String> warnings) {
-        if (warnings.isEmpty()) return this;
-        return new GroupHealth(
-                state, summary + ". Warning: " + String.join("; ", warnings), missing);
-    }
-
-    /** The clocks as the newest reachable leader sees them. */
-    static Optional<ClockStatus> clock(List<ReplicaStatus> replicas) {
-        return replicas.stream()
-                .filter(each -> each.reachable() && each.clock().isPresent())
-                .max(Comparator.comparingLong(ReplicaStatus::term))
-                .flatMap(ReplicaStatus::clock);
-    }
-
-    private static GroupHealth notServing(ServingState.NotServing s, List<String> missing) {
-        return new GroupHealth(State.NOT_SERVING, "Not serving: " + s.reason(), missing);
+    /** One sentence for each kind of fault. */
+    private static List<String> faults(List<ReplicaStatus> replicas) {
+        Map<String, List<String>> all = new LinkedHashMap<>();
+        all.put("Quarantined", Fault.QUARANTINED.in(replicas));
+        all.put("Halted", Fault.HALTED.in(replicas));
+        all.put("Rolled back", RollbackHealth.of(replicas).stream().toList());
+        all.put("Snapshots fail", Fault.SNAPSHOTS_FAIL.in(replicas));
+        all.put("Outboxes are blocked", DeliveryHealth.blockedOutboxes(replicas));
+        all.put("Tasks have not returned", Fault.TASK_OVERDUE.in(replicas));
+        all.values().removeIf(List::isEmpty);
+        return all.keySet().stream().map(k -> k + ": " + String.join(", ", all.get(k))).toList();
     }
 
     /** The newest membership, preferring those that reachable replicas report. */

@@ -2,9 +2,7 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.VersionStatus;
 import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Envelope;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,7 +14,6 @@ import java.util.Set;
 final class PartitionsHealth {
 
     private static final int NAMES_MAX = 8;
-    private static final String CAUSE = "correct the cause that ringfence status shows, and ";
 
     private record Problem(String what, String remedy) {}
 
@@ -40,23 +37,8 @@ final class PartitionsHealth {
     }
 
     private void check(ReplicaStatus replica, String place) {
-        if (!replica.reachable()) return;
         String node = replica.replica();
-        String subject = "The replica on " + node;
-        if (replica.serving() instanceof ServingState.Poisoned) {
-            add(subject + " has failed", place, CAUSE + "restart " + node);
-        } else if (replica.versions().flatMap(VersionStatus::halted).isPresent()) {
-            add(subject + " has halted", place, CAUSE + "restart " + node);
-        }
-        if (replica.quarantine().isPresent()) {
-            add(subject + " is quarantined", place, "ringfence status shows why");
-        }
-        if (replica.snapshotFailure().isPresent()) {
-            add("Snapshots fail on " + node, place, CAUSE + "run ringfence snapshot");
-        }
-        if (!DeliveryHealth.overdueTasks(List.of(replica)).isEmpty()) {
-            add("A task has not returned on " + node, place, "see ringfence status");
-        }
+        Fault.of(replica).forEach(fault -> add(fault.what(node), place, fault.remedy(node)));
     }
 
     private void checkTable(String name, PartitionStatus partition) {

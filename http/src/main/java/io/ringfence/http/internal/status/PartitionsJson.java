@@ -2,11 +2,13 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.internal.message.JsonObject;
+import io.ringfence.http.internal.status.GroupHealth.State;
 import io.ringfence.internal.partition.NodeReport;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Room;
 import io.ringfence.protocol.partition.Row;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -25,23 +27,24 @@ public record PartitionsJson(String group, PartitionsView view) {
     }
 
     /** As far as the placement shows it. {@link PartitionsStatus} adds the rest. */
-    JsonObject health() {
+    GroupHealth health() {
         int count = view.table().rows().size();
-        if (count == 0) return health("not-serving", "the partitions wait for all initial nodes");
+        if (count == 0)
+            return health(State.NOT_SERVING, "the partitions wait for all initial nodes");
         int tolerated = view.tolerated();
         long parked = view.partitions().mapToLong(p -> view.backlog(p).parked()).sum();
         boolean delayed =
                 view.partitions().anyMatch(p -> view.backlog(p).ageMillis() >= DELAYED_MILLIS);
         String summary = (count - view.leaderless()) + " of " + count + " partitions serve";
-        if (view.leaderless() > 0) return health("not-serving", summary);
+        if (view.leaderless() > 0) return health(State.NOT_SERVING, summary);
         summary += tolerated == 0 ? ", no node may fail" : ", any " + tolerated + " node may fail";
         summary += growth();
         if (delayed) summary += "; messages are held up";
         if (parked > 0) summary += "; parked messages: " + parked;
         return health(
                 view.degraded() + view.waitingForRoom() > 0 || delayed || parked > 0
-                        ? "degraded"
-                        : "healthy",
+                        ? State.DEGRADED
+                        : State.HEALTHY,
                 summary);
     }
 
@@ -67,8 +70,8 @@ public record PartitionsJson(String group, PartitionsView view) {
                 .and("freeBytes", Math.max(0, shortage.freeBytes()));
     }
 
-    private static JsonObject health(String state, String summary) {
-        return JsonObject.with("state", state).and("summary", summary);
+    private static GroupHealth health(State state, String summary) {
+        return new GroupHealth(state, summary, List.of());
     }
 
     private JsonObject node(String node) {

@@ -78,37 +78,33 @@ public record PartitionsStatus(
     }
 
     public JsonObject health() {
-        JsonObject placement = new PartitionsJson(group, view).health();
-        List<String> problems = new ArrayList<>(GroupHealth.sentences(strangers, true));
-        if (!view.table().rows().isEmpty()) problems.addAll(problems());
-        if (!problems.isEmpty()) {
-            placement.replace("state", State.HEALTHY.text(), State.DEGRADED.text());
-        }
+        GroupHealth placement = new PartitionsJson(group, view).health();
+        Troubles troubles = Troubles.of(table, strangers);
+        List<String> problems = new ArrayList<>(troubles.strangers());
+        if (!view.table().rows().isEmpty()) problems.addAll(problems(troubles.full()));
+        boolean degraded = placement.state() == State.HEALTHY && !problems.isEmpty();
         // A node that is down degrades the group only through the replicas that it hosts.
         List<String> down =
                 view.table().nodes().keySet().stream().filter(n -> !view.up().contains(n)).toList();
         problems.addAll(0, down.stream().map(node -> DOWN.formatted(node, node)).toList());
         List<String> sentences = new ArrayList<>(problems);
-        sentences.add(0, placement.get("summary").toString());
+        sentences.add(0, placement.summary());
         for (TableStatus each : TableStatus.of(partitions)) {
             if (each.refilled().isEmpty()) continue;
             sentences.add("Table " + each.name() + ": " + each.summary());
         }
-        List<String> warnings = GroupHealth.warnings(table);
-        warnings.addAll(GroupHealth.sentences(strangers, false));
-        if (!warnings.isEmpty()) sentences.add("Warning: " + String.join("; ", warnings));
-        return placement
+        troubles.warning().ifPresent(sentences::add);
+        return JsonObject.with("state", (degraded ? State.DEGRADED : placement.state()).text())
                 .and("summary", String.join(". ", sentences))
                 .and("missing", down)
                 .and("problems", problems);
     }
 
-    private List<String> problems() {
+    private List<String> problems(List<String> full) {
         List<String> problems = new ArrayList<>();
         if (view.partitions().anyMatch(view::isFrozen)) {
             problems.add("Commands are rejected, and timers wait, because " + Freeze.REASON);
         }
-        List<String> full = GroupHealth.shortages(table, true);
         if (!full.isEmpty()) {
             problems.add(
                     "Commands that add data are rejected where a node is full (%s): %s"

@@ -37,11 +37,11 @@ public final class StatusJson {
     static Map<String, Object> of(
             List<ReplicaStatus> replicas, ServingState serving, List<Stranger> strangers) {
         return JsonObject.with("group", replicas.stream().map(ReplicaStatus::group).findFirst())
-                .and("health", of(GroupHealth.of(replicas, serving).with(strangers)))
+                .and("health", of(GroupHealth.of(replicas, serving, strangers)))
                 .and("strangers", strangers.stream().map(Stranger::sentence).toList())
                 .and("members", GroupHealth.members(replicas).map(MembersJson::of))
                 .and("rules", ReleaseJson.of(replicas, replicas))
-                .and("clock", GroupHealth.clock(replicas).map(StatusJson::of))
+                .and("clock", Troubles.clock(replicas).map(StatusJson::of))
                 .and("replicas", replicas.stream().map(StatusJson::of).toList());
     }
 

@@ -28,9 +28,7 @@ public final class PeerIdentity {
 
     private PeerIdentity() {}
 
-    /**
-     * Checks the PEM files of an actor system, if it has any.
-     */
+    /** Checks the PEM files of an actor system, if it has any. */
     public static void check(Config config) {
         if (!ArteryTls.usesPemFiles(config)) return;
         Path certificate = Path.of(config.getString(ArteryTls.CERTIFICATE));

@@ -94,9 +94,7 @@ public final class Tokens {
         return found;
     }
 
-    /**
-     * The unrestricted tokens, in file order.
-     */
+    /** The unrestricted tokens, in file order. */
     public List<String> unrestricted() {
         return lines.stream()
                 .filter(line -> line.account().unrestricted())

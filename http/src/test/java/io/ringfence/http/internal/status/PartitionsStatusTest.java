@@ -205,15 +205,13 @@ class PartitionsStatusTest {
                 List.of(new Stranger("o1 is here", true), new Stranger("o2 has left", false));
         assertThat(problemsOfTable(strangers, LEADER)).contains("o1 is here").doesNotContain("o2");
 
-        GroupHealth healthy =
-                GroupHealth.of(
-                        List.of(LEADER, Replicas.follower("r2"), Replicas.follower("r3")),
-                        LEADER.serving());
-        assertThat(healthy.with(strangers).state()).isEqualTo(GroupHealth.State.DEGRADED);
-        assertThat(healthy.with(strangers).summary())
+        var replicas = List.of(LEADER, Replicas.follower("r2"), Replicas.follower("r3"));
+        GroupHealth health = GroupHealth.of(replicas, LEADER.serving(), strangers);
+        assertThat(health.state()).isEqualTo(GroupHealth.State.DEGRADED);
+        assertThat(health.summary())
                 .startsWith("Degraded")
                 .endsWith("o1 is here. Warning: o2 has left");
-        assertThat(healthy.with(strangers.subList(1, 2)).state())
+        assertThat(GroupHealth.of(replicas, LEADER.serving(), strangers.subList(1, 2)).state())
                 .isEqualTo(GroupHealth.State.HEALTHY);
     }
 
