@@ -7,7 +7,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
-import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.http.internal.HostServer;
 import io.ringfence.http.internal.server.HttpServer;

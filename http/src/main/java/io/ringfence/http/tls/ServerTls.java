@@ -1,5 +1,6 @@
 package io.ringfence.http.tls;
 
+import io.ringfence.api.internal.Facade;
 import io.ringfence.http.internal.pem.Identity;
 import io.ringfence.http.internal.pem.SslContexts;
 import io.ringfence.http.internal.pem.TlsException;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * A server's TLS configuration. Its files may be replaced at runtime: new connections use them
  * after the reload interval. Invalid files are ignored. Thread-safe.
  */
-public final class ServerTls {
+public final class ServerTls extends Facade<PemFiles> {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
     private final PemFiles own;
@@ -60,9 +61,9 @@ public final class ServerTls {
         return engine;
     }
 
-    /** The file of the server's certificate. */
-    public Path certificate() {
-        return own.certificate();
+    @Override
+    protected PemFiles internals() {
+        return own;
     }
 
     /** A key manager for the current content of the files. */

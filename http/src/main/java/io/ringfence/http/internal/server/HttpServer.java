@@ -1,6 +1,7 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.config.CertificateExpiry;
 import io.vertx.core.Vertx;
@@ -105,7 +106,8 @@ public final class HttpServer implements AutoCloseable {
     private static void watchCertificate(Vertx vertx, Listening listening, NodeMetrics metrics) {
         var expiry =
                 new CertificateExpiry(
-                        listening.tls().map(ServerTls::certificate).stream().toList());
+                        listening.tls().map(tls -> Internals.of(tls).certificate()).stream()
+                                .toList());
         metrics.certificate(expiry);
         expiry.warnIfNear();
         vertx.setPeriodic(

@@ -36,7 +36,9 @@ public final class OperatedGroup<C, R> {
     /** Follows the serving state of a host's group. */
     public static <C, R> OperatedGroup<C, R> of(
             HostedGroup<C, R> group, boolean rejectsWhileJoining) {
-        var operated = new OperatedGroup<C, R>(Internals.of(group)::current, group::serving, rejectsWhileJoining);
+        var operated =
+                new OperatedGroup<C, R>(
+                        Internals.of(group)::current, group::serving, rejectsWhileJoining);
         group.followServing(operated::changed);
         operated.changed(group.serving());
         return operated;

@@ -29,8 +29,9 @@ public record PartitionsJson(String group, PartitionsView view) {
     /** As far as the placement shows it. {@link PartitionsStatus} adds the rest. */
     GroupHealth health() {
         int count = view.table().rows().size();
-        if (count == 0)
+        if (count == 0) {
             return health(State.NOT_SERVING, "the partitions wait for all initial nodes");
+        }
         int tolerated = view.tolerated();
         long parked = view.partitions().mapToLong(p -> view.backlog(p).parked()).sum();
         boolean delayed =
