@@ -11,7 +11,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
-import io.ringfence.http.Utf8;
+import io.ringfence.app.internal.Utf8;
 import io.ringfence.http.internal.message.StrictJson;
 import io.ringfence.internal.client.HttpResponse;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
-import io.ringfence.http.Utf8;
+import io.ringfence.app.internal.Utf8;
 import io.ringfence.internal.client.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,7 +62,7 @@ public final class TransactionCommand extends ClientCommand {
     private byte[] body() {
         try (InputStream text = Input.open(file)) {
             byte[] bytes = text.readAllBytes();
-            Utf8.text(bytes, 1);
+            Utf8.text(bytes);
             return bytes;
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(Exit.USAGE, Input.name(file) + ": " + e.getMessage());

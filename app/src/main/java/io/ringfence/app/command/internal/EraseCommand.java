@@ -7,7 +7,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
-import io.ringfence.http.StrictJson;
+import io.ringfence.http.internal.message.StrictJson;
 import io.ringfence.internal.client.HttpRequest;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.ringfence.http.Utf8;
+import io.ringfence.app.internal.Utf8;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ public final class LoadedSettings {
     private static Config read(File file) throws IOException {
         try {
             // The config library would replace invalid bytes, even in a password.
-            if (file.isFile()) Utf8.text(Files.readAllBytes(file.toPath()), 1);
+            if (file.isFile()) Utf8.text(Files.readAllBytes(file.toPath()));
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

@@ -1,4 +1,4 @@
-package io.ringfence.http;
+package io.ringfence.app.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -10,16 +10,15 @@ public final class Utf8 {
     private Utf8() {}
 
     /**
-     * @param line the number of the first line
      * @throws IllegalArgumentException if the bytes are not UTF-8; the message names the line
      */
-    public static String text(byte[] bytes, long line) {
+    public static String text(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         CharBuffer text = CharBuffer.allocate(bytes.length);
         if (StandardCharsets.UTF_8.newDecoder().decode(in, text, true).isUnderflow()) {
             return text.flip().toString();
         }
-        long wrong = line;
+        long wrong = 1;
         for (int i = 0; i < in.position(); i++) if (bytes[i] == '\n') wrong++;
         throw new IllegalArgumentException("line " + wrong + " is not UTF-8: save it as UTF-8");
     }
