@@ -11,7 +11,7 @@ class EntityPagesTest {
             "README.md|docs/(concepts|promises)\\.md|docs/(use|operate)/.*";
     private static final String LINK = "\\[[^\\[\\]]*]\\([^)\\s]*\\)";
     private static final String FOREIGN =
-            "\\b(StateMachine|EventSourced|Partitioned\\w*|[Rr]egistry\\w*|key-value\\s+store"
+            "\\b(StateMachine|EventSourced|[Pp]artitioned\\w*|[Rr]egistry\\w*|key-value\\s+store"
                     + "|AtomicCounter|Suite|[Ff]ormats?\\s+\\d+)\\b";
 
     @Test
