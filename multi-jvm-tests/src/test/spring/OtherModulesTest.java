@@ -2,8 +2,8 @@ package jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.command.Console;
-import io.ringfence.app.command.RingfenceCommand;
+import io.ringfence.app.internal.cli.Execution;
+import io.ringfence.app.internal.support.Console;
 import io.ringfence.client.RegistryClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.spring.RingfenceTest;
@@ -22,7 +22,6 @@ class OtherModulesTest {
             assertThat(client.get("key").toString()).contains("/v1/");
         }
         var console = new Console(System.out, System.err);
-        assertThat(RingfenceCommand.execute(console, Map.of(), "outbox", "list", "--url", url))
-                .isZero();
+        assertThat(Execution.run(console, Map.of(), "outbox", "list", "--url", url)).isZero();
     }
 }

@@ -1,6 +1,7 @@
 package io.ringfence.app;
 
-import io.ringfence.app.command.Execution;
+import io.ringfence.app.internal.cli.Execution;
+import io.ringfence.app.internal.node.LogConfiguration;
 import java.security.Security;
 import java.util.List;
 import java.util.Map;

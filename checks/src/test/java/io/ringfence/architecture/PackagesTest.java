@@ -33,12 +33,7 @@ class PackagesTest {
      * which the implementation uses. Neither can move, so each class counts as a package here.
      */
     private static final Set<String> MIXED =
-            Set.of(
-                    "io.ringfence",
-                    "io.ringfence.api",
-                    "io.ringfence.app",
-                    "io.ringfence.app.command",
-                    "io.ringfence.persistence");
+            Set.of("io.ringfence", "io.ringfence.api", "io.ringfence.persistence");
 
     /** The packages that depend on themselves through another one, be it a parent or a child. */
     private static Set<String> inCycles(JavaClasses classes, Set<String> mixed) {
@@ -84,8 +79,7 @@ class PackagesTest {
                             @Override
                             public SliceIdentifier getIdentifierOf(JavaClass type) {
                                 String name = type.getPackageName();
-                                boolean launcher = type.getName().equals("io.ringfence.app.Main");
-                                return MIXED.contains(name) && !launcher
+                                return MIXED.contains(name)
                                         ? SliceIdentifier.of(name)
                                         : SliceIdentifier.ignore();
                             }

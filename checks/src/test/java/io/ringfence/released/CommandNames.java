@@ -2,8 +2,8 @@ package io.ringfence.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringfence.app.command.Console;
-import io.ringfence.app.command.RingfenceCommand;
+import io.ringfence.app.internal.cli.Execution;
+import io.ringfence.app.internal.support.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ public final class CommandNames {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, UTF_8);
         String[] words = with(command, "--help").toArray(String[]::new);
-        int exit = RingfenceCommand.execute(new Console(out, out), Map.of(), words);
+        int exit = Execution.run(new Console(out, out), Map.of(), words);
         if (exit != 0) throw new AssertionError(String.join(" ", words) + ": " + said);
         return said.toString(UTF_8);
     }

@@ -9,8 +9,7 @@ import java.util.function.Supplier;
 /** What the release offered, a name a line. */
 enum ReleasedList {
     SETTINGS("settings.conf"),
-    COMMANDS("commands.txt"),
-    APP_CLASSES("app-classes.txt");
+    COMMANDS("commands.txt");
 
     private final Path file;
 

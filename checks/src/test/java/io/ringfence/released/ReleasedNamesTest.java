@@ -16,9 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The released settings and commands still exist, and {@code app} has no further public classes.
- * They are listed in {@code resources/released}; for a release, {@code -Drewrite} replaces the
- * lists. {@code ReleasedApiIT} checks the Java API.
+ * The released settings and commands still exist. They are listed in {@code resources/released};
+ * for a release, {@code -Drewrite} replaces the lists. {@code ReleasedApiIT} checks the Java API.
  */
 class ReleasedNamesTest {
 
@@ -57,7 +56,7 @@ class ReleasedNamesTest {
     }
 
     @Test
-    void theAppHasNoNewPublicClassOutsideInternalPackages() throws IOException {
+    void onlyTheEntryPointsOfTheAppAreOutsideInternalPackages() {
         List<String> offered =
                 new ClassFileImporter()
                                 .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -70,8 +69,8 @@ class ReleasedNamesTest {
                                 .sorted()
                                 .toList();
         assertThat(offered)
-                .as("a release freezes these: move new ones to an internal package")
-                .containsExactlyElementsOf(ReleasedList.APP_CLASSES.lines(() -> offered));
+                .as("move other classes to an internal package")
+                .containsExactly("io.ringfence.app.Main", "io.ringfence.app.demo.ClassArchive");
     }
 
     private static boolean isVisible(JavaClass type) {

@@ -13,8 +13,8 @@ import io.ringfence.TestMember;
 import io.ringfence.TestSettings;
 import io.ringfence.api.JsonMapping;
 import io.ringfence.api.Outcome;
-import io.ringfence.app.command.Console;
-import io.ringfence.app.command.RingfenceCommand;
+import io.ringfence.app.internal.cli.Execution;
+import io.ringfence.app.internal.support.Console;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.HttpListening;
@@ -143,7 +143,7 @@ final class CorpusNode implements AutoCloseable {
     private static void run(String... words) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(output, true, StandardCharsets.UTF_8);
-        int exit = RingfenceCommand.execute(new Console(printed, printed), Map.of(), words);
+        int exit = Execution.run(new Console(printed, printed), Map.of(), words);
         assertThat(exit).as(output.toString(StandardCharsets.UTF_8)).isZero();
     }
 

@@ -1,2 +1,2 @@
-/** A complete group on one machine, for trying out Ringfence and its failover. */
+/** Writes class data sharing archives, by running a small group on this machine. */
 package io.ringfence.app.demo;

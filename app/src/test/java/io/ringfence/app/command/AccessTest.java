@@ -12,7 +12,7 @@ import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.TestHosts;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;

@@ -18,7 +18,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Partitioned;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.OperatorHttp;
 import java.io.IOException;
 import java.net.URI;

@@ -3,8 +3,8 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.app.command.support.Exit;
-import io.ringfence.app.command.support.Json;
+import io.ringfence.app.internal.support.Exit;
+import io.ringfence.app.internal.support.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

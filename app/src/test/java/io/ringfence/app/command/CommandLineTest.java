@@ -2,7 +2,7 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.app.internal.support.NodeCalls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ class CommandLineTest {
                     recover-group --replica r1       | Missing required option: '--data-dir=DIR'
                     recover-group --replica r/1 --data-dir d | a replica id must be 1 to 64
                     recover-group --replica r1 --data-dir d --jdbc-url x --jdbc-user u | 'x' is no
-                    recover-group --replica r1 --data-dir d --jdbc-url x | url needs --jdbc-user
+                    recover-group --replica r --data-dir d --jdbc-url x|--jdbc-url needs --jdbc-user
                     demo --nodes 0                   | a demo has from 1 to 9 nodes, but was 0
                     demo --nodes three               | '--nodes': 'three' is not an int
                     demo --http-port 65534           | there are no 3 ports from 65534 on

@@ -2,7 +2,7 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.ringfence.app.command;
 import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-import static io.ringfence.app.command.support.NodeCalls.escaped;
+import static io.ringfence.app.internal.support.NodeCalls.escaped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 

@@ -12,7 +12,7 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.internal.Internals;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.internal.store.EntityDirectory;

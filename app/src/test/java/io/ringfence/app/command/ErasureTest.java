@@ -28,7 +28,7 @@ import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.app.command.ErasureShop.Customer;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.store.EntityDirectory;

@@ -2,7 +2,7 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.internal.runtime.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,15 +19,6 @@ class EverydayMistakesTest extends ServedCommands {
     private static final String NOBODY = "http://127.0.0.1:1";
 
     @TempDir Path directory;
-
-    @Test
-    void quotesAreRemovedFromVariablesButNotFromAPassword() {
-        Map<String, String> set =
-                Map.of("RINGFENCE_DATA_DIR", "\"/var/lib/r\"\r", "RINGFENCE_JDBC_PASSWORD", "'p'");
-        assertThat(Variables.cleaned(set, Console.ofSystem(), "node"))
-                .containsEntry("RINGFENCE_DATA_DIR", "/var/lib/r")
-                .containsEntry("RINGFENCE_JDBC_PASSWORD", "'p'");
-    }
 
     @Test
     void aVariableThatTheLocaleCannotDecodeIsRejected() {

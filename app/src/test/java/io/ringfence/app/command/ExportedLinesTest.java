@@ -14,7 +14,7 @@ import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.app.command.Accounts.Book;
 import io.ringfence.app.command.Accounts.Cents;
-import io.ringfence.app.command.support.Json;
+import io.ringfence.app.internal.support.Json;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import java.io.IOException;

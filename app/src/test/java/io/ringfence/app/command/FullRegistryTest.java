@@ -2,7 +2,7 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.client.ClientSettings;
 import io.ringfence.client.Lease;
 import io.ringfence.client.Operation;

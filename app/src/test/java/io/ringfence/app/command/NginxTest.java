@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.TestPorts;
 import io.ringfence.app.command.FaultyNode.Fault;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.client.ClientSettings;
 import io.ringfence.client.Outcome;
 import io.ringfence.client.RegistryClient;

@@ -20,7 +20,7 @@ import io.ringfence.LedgerHosts;
 import io.ringfence.PartitionStatus;
 import io.ringfence.TestMember;
 import io.ringfence.api.Outcome;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.Chromium;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;

@@ -15,7 +15,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.PromQuery;

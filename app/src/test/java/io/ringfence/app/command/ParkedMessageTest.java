@@ -12,7 +12,7 @@ import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entity.Entity;
 import io.ringfence.http.OperatorHttp;
 import java.io.IOException;

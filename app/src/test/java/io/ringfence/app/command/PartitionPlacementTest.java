@@ -16,7 +16,7 @@ import io.ringfence.TestSettings;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.api.internal.Internals;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.memory.NodeHeap;

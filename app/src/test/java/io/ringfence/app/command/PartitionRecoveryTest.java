@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.Ledger;
 import io.ringfence.LedgerHosts;
 import io.ringfence.api.internal.Internals;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.OutboxStatus;

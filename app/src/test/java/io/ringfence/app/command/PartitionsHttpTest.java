@@ -8,7 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.LedgerHosts;
 import io.ringfence.api.internal.Internals;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.Chromium;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;

@@ -19,7 +19,7 @@ import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;

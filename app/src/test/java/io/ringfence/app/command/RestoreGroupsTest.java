@@ -11,7 +11,7 @@ import io.ringfence.Ledger;
 import io.ringfence.LedgerHosts;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.internal.config.Groups;
 import io.ringfence.machines.AtomicCounter;

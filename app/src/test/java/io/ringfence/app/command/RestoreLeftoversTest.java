@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.Group;
 import io.ringfence.ReadModel;
 import io.ringfence.ReplicaSetup;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.persistence.Database;

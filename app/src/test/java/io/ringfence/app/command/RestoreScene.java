@@ -13,7 +13,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestHosts;
 import io.ringfence.TestMember;
 import io.ringfence.TestSettings;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;

@@ -18,7 +18,7 @@ import io.ringfence.TestMember;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.Entity;

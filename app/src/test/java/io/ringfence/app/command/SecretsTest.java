@@ -15,7 +15,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.RingfenceClient;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.internal.tls.PeerIdentity;
 import io.ringfence.http.internal.tls.Tls;

@@ -1,5 +1,7 @@
 package io.ringfence.app.command;
 
+import io.ringfence.app.internal.cli.Execution;
+import io.ringfence.app.internal.support.Console;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +18,7 @@ public final class Terminal {
         err.reset();
         PrintStream toOut = new PrintStream(out, true, StandardCharsets.UTF_8);
         PrintStream toErr = new PrintStream(err, true, StandardCharsets.UTF_8);
-        return RingfenceCommand.execute(new Console(toOut, toErr), environment, line);
+        return Execution.run(new Console(toOut, toErr), environment, line);
     }
 
     /** Runs against the node at that port, with a timeout long enough for a starting node. */

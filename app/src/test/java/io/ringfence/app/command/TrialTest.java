@@ -15,7 +15,7 @@ import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.TestPorts;
-import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;

@@ -2,8 +2,8 @@ package io.ringfence.multijvm.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.command.Console;
-import io.ringfence.app.command.RingfenceCommand;
+import io.ringfence.app.internal.cli.Execution;
+import io.ringfence.app.internal.support.Console;
 import io.ringfence.client.ClientSettings;
 import io.ringfence.client.PutOption;
 import io.ringfence.client.RegistryClient;
@@ -69,7 +69,7 @@ final class HungLeaderClients implements AutoCloseable {
                         String.join(",", urls),
                         "RINGFENCE_TIMEOUT",
                         timeout.toMillis() + "ms");
-        assertThat(RingfenceCommand.execute(new Console(stream, stream), variables, line))
+        assertThat(Execution.run(new Console(stream, stream), variables, line))
                 .as(() -> List.of(line) + ": " + output.toString(StandardCharsets.UTF_8))
                 .isZero();
     }

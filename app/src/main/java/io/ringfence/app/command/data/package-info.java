@@ -1,2 +1,0 @@
-/** The commands for keys, leases and locks. */
-package io.ringfence.app.command.data;

@@ -1,2 +1,0 @@
-/** What the commands share: options, input, output, and requests to nodes. */
-package io.ringfence.app.command.support;

@@ -1,0 +1,2 @@
+/** The commands that show and operate a running group. */
+package io.ringfence.app.internal.admin;

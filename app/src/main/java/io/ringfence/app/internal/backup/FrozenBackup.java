@@ -1,0 +1,45 @@
+package io.ringfence.app.internal.backup;
+
+import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.snapshot.BackupRecords;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.partition.Handover;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * A backup whose partitions were all frozen and drained, so that it can be divided anew.
+ *
+ * @param headers by partition
+ * @param written the positions of each partition's read models
+ */
+public record FrozenBackup(
+        BackupSet set, List<BackupHeader> headers, List<SortedMap<String, EventId>> written) {
+    /** Empty unless all partitions were frozen and drained, and had the same release active. */
+    public static Optional<FrozenBackup> of(BackupSet set) throws IOException {
+        List<BackupHeader> headers = new ArrayList<>();
+        List<SortedMap<String, EventId>> written = new ArrayList<>();
+        for (int p = 0; p < set.digests().size(); p++) {
+            try (DataInputStream in = set.open(p)) {
+                BackupHeader header = BackupHeader.read(in);
+                PendingEffects effects =
+                        BackupRecords.read(in, header.chunks(), bytes -> {}).effects();
+                if (!effects.isFrozen() || !effects.outboxes().isEmpty()) return Optional.empty();
+                headers.add(header);
+                written.add(effects.written());
+            }
+        }
+        return Optional.of(new FrozenBackup(set, headers, written))
+                .filter(all -> Handover.haveOneRelease(all.positions()));
+    }
+
+    public List<LogPosition> positions() {
+        return headers.stream().map(each -> each.snapshot().position()).toList();
+    }
+}

@@ -1,0 +1,2 @@
+/** Writes the certificates and the token that protect a group. */
+package io.ringfence.app.internal.secrets;
