@@ -1,7 +1,7 @@
 package io.ringfence;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.protocol.leader.Candidacy;
 
 /**
@@ -35,7 +35,7 @@ public record FailoverBound(
      */
     public static FailoverBound of(Config config) {
         Settings settings = Settings.of(config);
-        Candidacy.Times times = SettingsTree.election(config, settings.leader());
+        Candidacy.Times times = settings.election();
         return new FailoverBound(
                 times.silence(),
                 times.election(),

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.ringfence.api.Context;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.machines.EphemeralCommand.NextExpiry;
 import io.ringfence.machines.Lease;
 import io.ringfence.machines.Suite;

@@ -9,7 +9,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
-import io.ringfence.Ringfence.Afterwards;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Submitter;
 import io.ringfence.api.internal.client.Deadline;

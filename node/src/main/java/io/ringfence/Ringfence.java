@@ -1,6 +1,5 @@
 package io.ringfence;
 
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import com.typesafe.config.Config;
@@ -12,6 +11,7 @@ import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.runtime.Terminations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -121,31 +121,8 @@ public final class Ringfence implements Extension {
         return this;
     }
 
-    /** What an application should do after its actor system has terminated. */
-    public enum Afterwards {
-        /** Create another actor system, which rejoins the cluster with the same replica. */
-        REJOIN,
-        /** Exit: the application requested the shutdown. */
-        END,
-        /** Exit with an error: an operator is needed. */
-        FAIL
-    }
-
     /** What to do after that actor system has terminated. A downed node should rejoin. */
     public static Afterwards afterwards(ActorSystem<?> system) {
-        Optional<CoordinatedShutdown.Reason> reason =
-                CoordinatedShutdown.get(system).getShutdownReason();
-        return reason.map(Ringfence::afterwards).orElse(Afterwards.END);
-    }
-
-    private static Afterwards afterwards(CoordinatedShutdown.Reason reason) {
-        if (reason instanceof OwnershipLost) return Afterwards.REJOIN;
-        if (reason.equals(CoordinatedShutdown.clusterDowningReason())) return Afterwards.REJOIN;
-        if (reason.equals(CoordinatedShutdown.clusterJoinUnsuccessfulReason())) {
-            return Afterwards.REJOIN;
-        }
-        boolean incompatible =
-                reason.equals(CoordinatedShutdown.incompatibleConfigurationDetectedReason());
-        return incompatible || reason instanceof Poisoned ? Afterwards.FAIL : Afterwards.END;
+        return Terminations.afterwards(system);
     }
 }

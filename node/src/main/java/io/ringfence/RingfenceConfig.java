@@ -7,16 +7,10 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.internal.LibraryDefaults;
 import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.internal.config.ClusterPort;
-import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.ConfigValidator;
 import io.ringfence.internal.config.GuestConfig;
-import io.ringfence.internal.config.Rosters;
-import io.ringfence.protocol.ReplicaId;
-import java.util.ArrayList;
-import java.util.List;
+import io.ringfence.internal.config.Roles;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * The configuration of an actor system that hosts replicas. These sources are merged, and earlier
@@ -27,23 +21,6 @@ import java.util.Set;
  * a {@code guest}, Akka's settings are the application's.
  */
 public final class RingfenceConfig {
-    /** The cluster role of a node that hosts a replica, unless that replica is read-only. */
-    public static final String ROLE = Rosters.ROLE;
-
-    /** The cluster role of nodes whose replica joins a group that exists. */
-    public static final String JOINS = ROLE + "-joins";
-
-    /** Nodes of {@code abdd78a3} use a feature only with the nodes that have its role. */
-    private static final List<String> FEATURES =
-            List.of(
-                    ROLE + "-ends-sessions",
-                    ROLE + "-transacts",
-                    ROLE + "-moves-leaders",
-                    Rosters.IDENTIFIES);
-
-    private static final String REPLICA = ROLE + "-replica-";
-
-    private static final String ROLES = "akka.cluster.roles";
 
     /** The required libraries, each with a setting that only its {@code reference.conf} has. */
     private static final Map<String, String> LIBRARIES =
@@ -80,21 +57,8 @@ public final class RingfenceConfig {
                         .withFallback(ConfigFactory.defaultApplication());
         Config reference = LibraryDefaults.all(LIBRARIES);
         Config all = profiled(user, reference).resolve();
-        if (GuestConfig.isGuest(all)) return withRoles(all);
-        return withRoles(ClusterPort.withDefaultHost(ArteryTls.withSecrets(all)));
-    }
-
-    /** The cluster role of the node that hosts a replica. */
-    public static String roleOf(ReplicaId replica) {
-        return REPLICA + replica;
-    }
-
-    /** The replica on a node that has these roles; empty when it hosts none. */
-    public static Optional<ReplicaId> replicaOf(Set<String> roles) {
-        return roles.stream()
-                .filter(role -> role.startsWith(REPLICA))
-                .map(role -> ReplicaId.of(role.substring(REPLICA.length())))
-                .findFirst();
+        if (GuestConfig.isGuest(all)) return Roles.addedTo(all);
+        return Roles.addedTo(ClusterPort.withDefaultHost(ArteryTls.withSecrets(all)));
     }
 
     /**
@@ -105,10 +69,7 @@ public final class RingfenceConfig {
      * @throws IllegalArgumentException with the reason and the remedy for each such setting
      */
     public static void check(Config config) {
-        List<String> problems = ConfigValidator.in(config);
-        if (problems.isEmpty()) return;
-        throw new IllegalArgumentException(
-                "these settings are invalid: " + String.join("; ", problems));
+        ConfigValidator.check(config);
     }
 
     private static Config profiled(Config user, Config reference) {
@@ -127,23 +88,5 @@ public final class RingfenceConfig {
                 .withFallback(ofSystem)
                 .withFallback(reference.getConfig("ringfence.akka-defaults"))
                 .withFallback(reference);
-    }
-
-    private static Config withRoles(Config config) {
-        String replica = config.getString("ringfence.replica");
-        if (replica.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "ringfence.replica is not set: set it to the id of the replica on this node,"
-                            + " for example with the JVM option -Dringfence.replica=r1");
-        }
-        List<String> roles = new ArrayList<>(config.getStringList(ROLES));
-        List<String> ours = new ArrayList<>(FEATURES);
-        ours.add(0, roleOf(ReplicaId.of(replica)));
-        if (!Rosters.isReader(config)) ours.add(0, ROLE);
-        if (Rosters.mayJoin(config)) ours.add(JOINS);
-        for (String role : ours) {
-            if (!roles.contains(role)) roles.add(role);
-        }
-        return ConfigLists.with(config, ROLES, roles);
     }
 }

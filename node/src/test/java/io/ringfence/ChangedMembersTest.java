@@ -232,7 +232,7 @@ class ChangedMembersTest {
         node.awaitEnd();
         var reason = CoordinatedShutdown.get(node.system()).getShutdownReason().orElseThrow();
         assertThat(reason).isInstanceOf(Removed.class);
-        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.END);
+        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Afterwards.END);
         return (Removed) reason;
     }
 

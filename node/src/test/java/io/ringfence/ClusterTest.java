@@ -113,8 +113,7 @@ class ClusterTest {
     void aDownedNodeStopsAndRejoins() {
         nodes.get(1).down(nodes.get(0));
         nodes.get(0).awaitEnd();
-        assertThat(Ringfence.afterwards(nodes.get(0).system()))
-                .isEqualTo(Ringfence.Afterwards.REJOIN);
+        assertThat(Ringfence.afterwards(nodes.get(0).system())).isEqualTo(Afterwards.REJOIN);
         restart(0, 1);
         assertThat(nodes.get(0).done("2")).isEqualTo(3);
         awaitEqual(nodes.get(0));
@@ -150,8 +149,7 @@ class ClusterTest {
         // The others store the entry, but the leader may not receive their acknowledgements.
         assertThat(nodes.get(1).submit("0")).isNotInstanceOf(Outcome.Rejected.class);
         nodes.get(0).awaitEnd();
-        assertThat(Ringfence.afterwards(nodes.get(0).system()))
-                .isEqualTo(Ringfence.Afterwards.FAIL);
+        assertThat(Ringfence.afterwards(nodes.get(0).system())).isEqualTo(Afterwards.FAIL);
         assertThat(nodes.get(1).get()).isEqualTo(1);
         assertThat(nodes.get(1).done("2")).isEqualTo(3);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import io.ringfence.internal.config.Roles;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,6 @@ class GuestSettingsTest {
         assertThat(differences(before, after).keySet()).containsExactlyInAnyOrder(ADDED);
         assertThat(after.getStringList("akka.cluster.roles"))
                 .startsWith("web")
-                .allMatch(role -> role.equals("web") || role.startsWith(RingfenceConfig.ROLE));
+                .allMatch(role -> role.equals("web") || role.startsWith(Roles.ROLE));
     }
 }

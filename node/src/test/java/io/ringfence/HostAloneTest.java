@@ -19,6 +19,7 @@ import akka.cluster.typed.Down;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterCommand.Add;
@@ -78,7 +79,7 @@ class HostAloneTest {
         try (var counter = setup.start()) {
             assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
             assertThat(Cluster.get(counter.system()).selfMember().getRoles())
-                    .contains("shop", RingfenceConfig.ROLE);
+                    .contains("shop", Roles.ROLE);
         } finally {
             properties.keySet().forEach(key -> System.clearProperty("akka.cluster." + key));
             ConfigFactory.invalidateCaches();

@@ -10,6 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.GroupActor;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
@@ -44,7 +45,7 @@ class ReaderTest {
                                             "r2 was started as a read-only replica, and never"
                                                     + " votes")));
             assertThat(Cluster.get(second.system()).selfMember().getRoles())
-                    .doesNotContain(RingfenceConfig.ROLE);
+                    .doesNotContain(Roles.ROLE);
         }
     }
 
@@ -75,8 +76,7 @@ class ReaderTest {
                                         assertThat(reason.toString())
                                                 .contains("r2 votes in the group counter")
                                                 .contains("Start it without --reader"));
-                assertThat(Ringfence.afterwards(reader.system()))
-                        .isEqualTo(Ringfence.Afterwards.FAIL);
+                assertThat(Ringfence.afterwards(reader.system())).isEqualTo(Afterwards.FAIL);
             }
             assertThat(first.done("1")).isEqualTo(2);
         }
@@ -101,6 +101,6 @@ class ReaderTest {
                                 "ringfence-transacts",
                                 "ringfence-moves-leaders",
                                 "ringfence-identifies",
-                                RingfenceConfig.JOINS));
+                                Roles.JOINS));
     }
 }

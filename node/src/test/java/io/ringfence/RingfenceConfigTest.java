@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.VotersDowning;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.membership.DowningActor;
 import java.nio.file.Path;
 import java.time.Duration;

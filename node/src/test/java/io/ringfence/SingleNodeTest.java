@@ -189,7 +189,7 @@ class SingleNodeTest {
         assertThat(node.submit("1")).isInstanceOf(Outcome.Unknown.class);
         await(state, ServingState.Poisoned.class::isInstance);
         node.awaitEnd();
-        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
+        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Afterwards.FAIL);
     }
 
     @Test
@@ -216,7 +216,7 @@ class SingleNodeTest {
                 .succeedsWithin(TestNode.TIMEOUT);
 
         assertThat(lost).succeedsWithin(TestNode.TIMEOUT).isInstanceOf(Outcome.Unknown.class);
-        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.END);
+        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Afterwards.END);
     }
 
     @Test

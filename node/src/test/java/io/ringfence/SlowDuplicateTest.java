@@ -26,7 +26,7 @@ class SlowDuplicateTest {
             status.resume(null);
 
             assertThat(second.system().getWhenTerminated()).succeedsWithin(TestNode.TIMEOUT);
-            assertThat(Ringfence.afterwards(second.system())).isEqualTo(Ringfence.Afterwards.FAIL);
+            assertThat(Ringfence.afterwards(second.system())).isEqualTo(Afterwards.FAIL);
         }
     }
 

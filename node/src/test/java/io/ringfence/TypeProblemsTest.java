@@ -89,7 +89,7 @@ class TypeProblemsTest {
 
         for (TestNode node : nodes) {
             assertThat(node.system().getWhenTerminated()).succeedsWithin(WITHIN);
-            assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
+            assertThat(Ringfence.afterwards(node.system())).isEqualTo(Afterwards.FAIL);
             assertThat(CoordinatedShutdown.get(node.system()).getShutdownReason().toString())
                     .contains("the new group counter does not start", "read back as -1");
         }

@@ -73,7 +73,7 @@ class UnknownMemberTest {
 
             r1.down(r1);
             assertThat(r1.system().getWhenTerminated()).succeedsWithin(TestNode.TIMEOUT);
-            assertThat(Ringfence.afterwards(r1.system())).isEqualTo(Ringfence.Afterwards.REJOIN);
+            assertThat(Ringfence.afterwards(r1.system())).isEqualTo(Afterwards.REJOIN);
         }
     }
 

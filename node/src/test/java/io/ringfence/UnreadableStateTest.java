@@ -85,7 +85,7 @@ class UnreadableStateTest {
         start(new Counter(false, reading), voters);
         for (TestNode node : nodes) {
             node.awaitEnd();
-            assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
+            assertThat(Ringfence.afterwards(node.system())).isEqualTo(Afterwards.FAIL);
             String why = CoordinatedShutdown.get(node.system()).getShutdownReason().toString();
             assertThat(ExceptionText.withoutMessages(why))
                     .as("for a client without a token")

@@ -16,7 +16,7 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.api.WatchEnded;
-import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
@@ -201,7 +201,7 @@ class WatchTest {
         restart(1);
         nodes.get(2).close();
         nodes.get(0).awaitMembersUp(3);
-        String role = RingfenceConfig.roleOf(ReplicaId.of(VOTERS[2])) + ", " + Rosters.IDENTIFIES;
+        String role = Roles.roleOf(ReplicaId.of(VOTERS[2])) + ", " + Roles.IDENTIFIES;
         try (TestMember silent = new TestMember(TestSettings.service(role)).join(nodes.get(0))) {
             nodes.get(0).awaitMembersUp(4);
             Outcome<Changes<Long>> outcome = changesAt(0);

@@ -3,7 +3,6 @@ package io.ringfence.machines;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
-import io.ringfence.protocol.Payload;
 import java.util.function.BiConsumer;
 import org.pcollections.TreePMap;
 
@@ -34,7 +33,6 @@ public final class Suite {
      * @param ephemeral which keys are attached to which lease
      * @param transacts whether a transaction was ever applied, in which case every replica supports
      *     them
-     * @hidden
      */
     public record State(
             KeyTree keys,
@@ -83,21 +81,6 @@ public final class Suite {
     /** Whether the argument is this state machine, with or without an observer. */
     public static boolean isMachine(StateMachine<?, ?, ?> machine) {
         return machine instanceof SuiteMachine;
-    }
-
-    /** Whether the bytes are an encoded {@link Transaction}. */
-    public static boolean isTransaction(Payload command) {
-        return SuiteCodec.isTransaction(command);
-    }
-
-    /**
-     * Marks a transaction as supported by every replica. A leader appends it in this form, because
-     * stored logs may contain unmarked transactions that were rejected.
-     *
-     * @param transaction the encoded transaction
-     */
-    public static Payload knownToAll(Payload transaction) {
-        return TransactionCodec.known(transaction);
     }
 
     /** For services without a replica. */

@@ -3,6 +3,7 @@ package io.ringfence.machines;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.MarkingCodec;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.protocol.Payload;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.io.IOException;
  * Encodes registry messages unwrapped, and all others as defined in {@code suite.proto}. The first
  * field number distinguishes the two, so a registry value is not parsed twice.
  */
-final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
+final class SuiteCodec implements Codec<SuiteCommand, SuiteReply>, MarkingCodec {
     private static final int FIRST_NUMBER = 100;
 
     /** The two-byte tag of a transaction: field 104, length-delimited. */
@@ -104,5 +105,10 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
                     throw new IllegalArgumentException(
                             "a reply of a machine that this version does not know");
         };
+    }
+
+    @Override
+    public Payload marked(Payload command) {
+        return isTransaction(command) ? TransactionCodec.known(command) : command;
     }
 }

@@ -37,4 +37,9 @@ public record Founding(
     public boolean isAnew() {
         return !origin.equals(EntryId.ZERO);
     }
+
+    /** The members of a group that has had no membership change. */
+    public Members members() {
+        return new Members(voters(), new TreeMap<>(), new TreeMap<>());
+    }
 }

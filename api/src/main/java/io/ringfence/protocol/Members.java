@@ -57,28 +57,9 @@ public record Members(
         }
     }
 
-    /**
-     * The members of a group that has had no membership change.
-     *
-     * @hidden
-     */
-    public static Members of(Founding founding) {
-        return new Members(founding.voters(), new TreeMap<>(), new TreeMap<>());
-    }
-
     /** Whether a joint consensus is in progress, in which the old voters count too. */
     public boolean areChanging() {
         return !before.isEmpty();
-    }
-
-    /**
-     * A majority of the voters, and during a membership change also of the old voters.
-     *
-     * @hidden
-     */
-    public Quorum quorum() {
-        Quorum majority = Quorum.majorityOf(voters.keySet());
-        return areChanging() ? majority.and(Quorum.majorityOf(before.keySet())) : majority;
     }
 
     /** The incarnation as which a replica votes, before or after the change. */

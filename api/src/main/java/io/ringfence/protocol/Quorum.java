@@ -56,4 +56,12 @@ public record Quorum(Collection<ReplicaId> voters, int needed, Optional<Quorum> 
         if (also.isEmpty()) return Optional.of(here);
         return also.get().reached(values).map(there -> there.compareTo(here) < 0 ? there : here);
     }
+
+    /** A majority of the voters, and during a membership change also of the old voters. */
+    public static Quorum of(Members members) {
+        Quorum majority = majorityOf(members.voters().keySet());
+        return members.areChanging()
+                ? majority.and(majorityOf(members.before().keySet()))
+                : majority;
+    }
 }

@@ -59,7 +59,8 @@ class TransactionTest {
     /** The form that a leader appends once all replicas support transactions. */
     private static SuiteCommand known(Transaction transaction) {
         byte[] bytes = Suite.codec().encodeCommand(transaction);
-        return Suite.codec().decodeCommand(Suite.knownToAll(Payload.wrap(bytes)).toByteArray());
+        return Suite.codec()
+                .decodeCommand(new SuiteCodec().marked(Payload.wrap(bytes)).toByteArray());
     }
 
     static List<Check> thatHold() {
@@ -172,8 +173,8 @@ class TransactionTest {
                                 + "1a051a030a0161");
         assertThat(Suite.codec().decodeCommand(bytes)).isEqualTo(transaction);
         Payload put = Payload.wrap(Suite.codec().encodeCommand(new Put("a", bytes)));
-        assertThat(Suite.isTransaction(put)).isFalse();
-        assertThat(Suite.isTransaction(Payload.wrap(bytes))).isTrue();
+        assertThat(SuiteCodec.isTransaction(put)).isFalse();
+        assertThat(SuiteCodec.isTransaction(Payload.wrap(bytes))).isTrue();
     }
 
     @Test

@@ -19,9 +19,9 @@ import akka.cluster.typed.ClusterStateSubscription;
 import akka.cluster.typed.Subscribe;
 import akka.event.EventStream;
 import io.ringfence.Poisoned;
-import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.HostedGroups;
@@ -263,7 +263,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     /** Spares the local actors the wait for a leader on the lost node to time out. */
     private Behavior<GroupActorMessage> onMemberLost(MemberLost m) {
         // A stranger may have the replica id of the leader's node.
-        RingfenceConfig.replicaOf(m.member().getRoles())
+        Roles.replicaOf(m.member().getRoles())
                 .filter(replica -> !shared.identity().verdict().isStranger(m.member()))
                 .map(LeaderManagerMessage.NodeLost::new)
                 .ifPresent(refs.leadership()::tell);
@@ -287,7 +287,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     }
 
     private Behavior<GroupActorMessage> onMemberArrived(MemberArrived m) {
-        Optional<ReplicaId> replica = RingfenceConfig.replicaOf(m.member().getRoles());
+        Optional<ReplicaId> replica = Roles.replicaOf(m.member().getRoles());
         if (replica.isPresent()) refs.leadership().tell(new LeaderManagerMessage.NodeJoined());
         return this;
     }

@@ -119,7 +119,7 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
         this.refs = refs;
         requester.observeBy(shared.traces());
         this.inspector =
-                shared.groupSettings().inspector()
+                shared.settings().groups().inspector()
                         ? Optional.of(new Inspector(shared, machine))
                         : Optional.empty();
         this.outboxes = new LocalOutboxes<>(shared, machine, requester);
@@ -342,7 +342,7 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
                 shared.group() + "-" + name,
                 task,
                 shared.published(),
-                shared.groupSettings().slowCall());
+                shared.settings().groups().slowCall());
     }
 
     @Override

@@ -70,7 +70,7 @@ final class LocalOutboxes<C, R> {
                         new OutboxDelivery<>(
                                 shared, sourced, EntityOutboxes.bound(outbox, sourced), requester),
                         shared.published(),
-                        shared.groupSettings().slowCall());
+                        shared.settings().groups().slowCall());
         AtomicBoolean closed = new AtomicBoolean();
         return () -> {
             if (closed.getAndSet(true)) return;

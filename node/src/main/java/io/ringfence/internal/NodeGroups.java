@@ -15,7 +15,6 @@ import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.OwnershipSetup;
-import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
@@ -30,8 +29,8 @@ import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.NodeAddress;
 import io.ringfence.internal.config.Rosters;
-import io.ringfence.internal.config.SettingsTree;
-import io.ringfence.internal.config.SettingsTree.SizeSetting;
+import io.ringfence.internal.config.Settings;
+import io.ringfence.internal.config.Settings.SizeSetting;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
@@ -118,7 +117,7 @@ public final class NodeGroups {
     private static final Props DISPATCHER = DispatcherSelector.fromConfig("ringfence.dispatcher");
 
     private final ActorSystem<?> system;
-    private final SettingsTree tree;
+
     private final Settings settings;
     private final ReachabilityState reachability;
     private final Map<String, Started<?, ?>> started = new HashMap<>();
@@ -136,13 +135,12 @@ public final class NodeGroups {
 
     public NodeGroups(ActorSystem<?> system) {
         this.system = system;
-        this.tree = SettingsTree.of(system);
-        this.settings = tree.view();
+        this.settings = Settings.of(system);
         this.reachability = ReachabilityState.of(system);
         ForcedDisconnect.prepare(system);
         ProcessProbes.start(Adapter.toClassic(system));
         this.hosted = new HostedGroups(system);
-        this.budget = new MemoryBudget(tree.budgetBytes(), hosted::count);
+        this.budget = new MemoryBudget(settings.budgetBytes(), hosted::count);
         Backlogs.of(system).limit(budget.bytes(MemoryBudget.Buffer.BACKLOG));
         this.data = new DataOwnership(system);
         this.chunkStores = ChunkStores.of(system.settings().config());
@@ -218,9 +216,9 @@ public final class NodeGroups {
 
     /** Akka would drop the messages that carry a larger shape. */
     private GroupTypes types(Group<?, ?, ?> group) {
-        GroupTypes types = GroupTypes.of(Groups.machine(group), tree.manual());
+        GroupTypes types = GroupTypes.of(Groups.machine(group), settings.manual());
         long needed = (long) types.program(false).shape().sizeBytes() + GuestConfig.ENVELOPE_BYTES;
-        if (needed <= tree.frameBytes()) return types;
+        if (needed <= settings.frameBytes()) return types;
         throw new IllegalArgumentException(
                 "the types of the group %s need %d bytes in a message: raise %s on every member"
                         .formatted(group.name(), needed, GuestConfig.FRAME));
@@ -280,7 +278,7 @@ public final class NodeGroups {
                 EntityMachine.in(Groups.machine(group))
                         .filter(EntityMachine::expectsHistory)
                         .isPresent();
-        AtomicBoolean explained = new AtomicBoolean(history || tree.groups().get().inspector());
+        AtomicBoolean explained = new AtomicBoolean(history || settings.groups().inspector());
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(
@@ -445,7 +443,7 @@ public final class NodeGroups {
         MachineErrors errors = new MachineErrors(roster.group());
         return new GroupContext(
                 roster,
-                tree,
+                settings,
                 clock,
                 published,
                 metrics,
@@ -463,7 +461,7 @@ public final class NodeGroups {
     private GroupEffects effects(
             MeterFactory meters, StateMachine<?, ?, ?> machine, LongSupplier timeMillis) {
         if (!(machine instanceof EventSourcedMachine<?, ?, ?, ?> m)) return GroupEffects.none();
-        SizeSetting outbox = tree.outboxSize().get();
+        SizeSetting outbox = settings.outboxSize();
         return new GroupEffects(meters, m.hasTimers(), timeMillis, () -> budget.effects(outbox));
     }
 
@@ -504,7 +502,7 @@ public final class NodeGroups {
     private <S, C, R> LocalGroupHandle<C, R> spawn(
             StateMachine<S, C, R> stateMachine, GroupContext shared, String actorName) {
         int replyBytesMax = settings.replyBytesMax();
-        SizeSetting kept = tree.groups().get().keptChanges();
+        SizeSetting kept = settings.groups().keptChanges();
         NodeHeap heap = NodeHeap.of(system);
         ChangeHistory<R> changes =
                 new ChangeHistory<>(

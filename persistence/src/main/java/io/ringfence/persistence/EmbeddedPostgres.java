@@ -35,7 +35,7 @@ public final class EmbeddedPostgres {
     // The last known postmaster pid. Checking one process avoids scanning all of them.
     private volatile OptionalLong postmaster = OptionalLong.empty();
 
-    public EmbeddedPostgres(PostgresDataDirectory dataDirectory, int port, Duration stopLimit) {
+    private EmbeddedPostgres(PostgresDataDirectory dataDirectory, int port, Duration stopLimit) {
         this.dataDirectory = dataDirectory;
         this.database = dataDirectory.database(port, PostgresDataDirectory.DATABASE);
         this.stopLimit = stopLimit;

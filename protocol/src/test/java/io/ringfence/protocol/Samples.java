@@ -227,7 +227,7 @@ public final class Samples {
                 new LeaderAction.Accept(3, id("5/6")),
                 new LeaderAction.Reject(4, new Rejection.NotServing("starting")),
                 new LeaderAction.AllowRead(5, Index.of(6), ReadTime.ZERO),
-                new LeaderAction.RespondMembers(6, Members.of(FOUNDING), id("5/6")),
+                new LeaderAction.RespondMembers(6, FOUNDING.members(), id("5/6")),
                 new LeaderAction.RespondUnknown(7, "superseded"),
                 new LeaderAction.Abandon(Index.of(7), "superseded"),
                 new LeaderAction.HandOver("no voter"),
@@ -270,6 +270,6 @@ public final class Samples {
                 new Content.VersionRaised(2),
                 new Content.ClockStep(1_500),
                 new Content.Readmitted(R2, Replicas.secondIncarnation(R2)),
-                new Content.MembersChanged(Members.of(FOUNDING)));
+                new Content.MembersChanged(FOUNDING.members()));
     }
 }

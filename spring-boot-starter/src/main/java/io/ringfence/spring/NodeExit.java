@@ -1,7 +1,7 @@
 package io.ringfence.spring;
 
+import io.ringfence.Afterwards;
 import io.ringfence.ReplicaHost;
-import io.ringfence.Ringfence.Afterwards;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;

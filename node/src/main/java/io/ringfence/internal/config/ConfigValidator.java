@@ -3,7 +3,6 @@ package io.ringfence.internal.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
-import io.ringfence.Settings;
 import io.ringfence.api.internal.MajorityLease;
 import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.StartupException;
@@ -24,7 +23,7 @@ public final class ConfigValidator {
 
     private ConfigValidator(Config config) {
         this.config = config;
-        this.settings = SettingsTree.of(config).view(); // Throws for an invalid value.
+        this.settings = Settings.of(config); // Throws for an invalid value.
     }
 
     /** Returns one message for each problem in an actor system's configuration, with the remedy. */
@@ -38,6 +37,14 @@ public final class ConfigValidator {
         configValidator.chunkStore();
         configValidator.activation();
         return List.copyOf(configValidator.problems);
+    }
+
+    /** Throws {@link IllegalArgumentException} with all problems, if there are any. */
+    public static void check(Config config) {
+        List<String> problems = in(config);
+        if (problems.isEmpty()) return;
+        throw new IllegalArgumentException(
+                "these settings are invalid: " + String.join("; ", problems));
     }
 
     private void rejectIf(boolean invalid, String message) {
@@ -59,18 +66,18 @@ public final class ConfigValidator {
                         + provider
                         + "', but must be 'cluster', because replicas communicate through Akka"
                         + " Cluster");
-        boolean hasVoterRole = config.getStringList("akka.cluster.roles").contains(Rosters.ROLE);
+        boolean hasVoterRole = config.getStringList("akka.cluster.roles").contains(Roles.ROLE);
         boolean reader = Rosters.isReader(config);
         rejectIf(
                 hasVoterRole && reader,
                 "akka.cluster.roles has '"
-                        + Rosters.ROLE
+                        + Roles.ROLE
                         + "', the role of voting nodes, but ringfence.reader is on: remove one of"
                         + " the two settings");
         rejectIf(
                 !hasVoterRole && !reader,
                 "akka.cluster.roles lacks '"
-                        + Rosters.ROLE
+                        + Roles.ROLE
                         + "', so the other nodes would not notice at once when this node exits:"
                         + " create the configuration with RingfenceConfig.load");
         rejectIf(

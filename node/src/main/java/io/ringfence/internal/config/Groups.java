@@ -6,9 +6,8 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.definition.GroupLogic;
-import io.ringfence.protocol.Roster;
 
-/** Turns the description of a group into what its replicas run. */
+/** Turns the description of a group into the state machine that its replicas run. */
 public final class Groups {
     private Groups() {}
 
@@ -21,17 +20,5 @@ public final class Groups {
                     new EventSourcedMachine<>(EntityMachine.of(entities.kinds()));
         }
         return ((GroupLogic.OfMachine<S, C, R>) logic).machine();
-    }
-
-    /**
-     * @throws IllegalArgumentException when no voter is named, one is named twice, or a name is
-     *     invalid
-     */
-    public static Roster roster(Group<?, ?, ?> group) {
-        if (group.voters().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the group " + group.name() + " has no voters: name them");
-        }
-        return Roster.of(group.name(), group.voters().toArray(String[]::new));
     }
 }

@@ -7,11 +7,6 @@ import io.ringfence.protocol.Roster;
 
 /** Derives the initial voters of a replica's group from the node's configuration. */
 public final class Rosters {
-    /** See {@code RingfenceConfig.ROLE}. */
-    public static final String ROLE = "ringfence";
-
-    /** The cluster role of every node with a replica, except in builds before {@code abdd78a3}. */
-    public static final String IDENTIFIES = ROLE + "-identifies";
 
     private static final String JOIN = "ringfence.join";
     private static final String READER = "ringfence.reader";
@@ -45,6 +40,18 @@ public final class Rosters {
      */
     public static Roster of(Group<?, ?, ?> group, ReplicaId replica, Config config) {
         boolean founds = group.voters().contains(replica.name()) && !isReader(config);
-        return founds || !mayJoin(config) ? Groups.roster(group) : Roster.joining(group.name());
+        return founds || !mayJoin(config) ? ofVoters(group) : Roster.joining(group.name());
+    }
+
+    /**
+     * @throws IllegalArgumentException when no voter is named, one is named twice, or a name is
+     *     invalid
+     */
+    public static Roster ofVoters(Group<?, ?, ?> group) {
+        if (group.voters().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the group " + group.name() + " has no voters: name them");
+        }
+        return Roster.of(group.name(), group.voters().toArray(String[]::new));
     }
 }

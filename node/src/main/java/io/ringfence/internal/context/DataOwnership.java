@@ -5,7 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import io.ringfence.OwnershipLost;
 import io.ringfence.OwnershipSetup;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.ReplicaTaken;
 import java.time.Duration;
@@ -69,7 +69,7 @@ public final class DataOwnership {
         CompletableFuture<Held> next = new CompletableFuture<>();
         current = next;
         held.lost().complete(cause);
-        long giveUpNanos = System.nanoTime() + SettingsTree.of(system).lockWait().get().toNanos();
+        long giveUpNanos = System.nanoTime() + Settings.of(system).lockWait().toNanos();
         if (host.isPresent()) blocking.execute(() -> reacquire(next, host.get(), giveUpNanos));
         else CoordinatedShutdown.get(system).runAll(new OwnershipLost(cause));
     }
@@ -109,7 +109,7 @@ public final class DataOwnership {
 
     /** After the shutdown, the next start runs into the same conflict and reports it. */
     private void giveUp(CompletableFuture<Held> next, ReplicaTaken taken) {
-        if (SettingsTree.of(system).guest()) next.completeExceptionally(taken);
+        if (Settings.of(system).guest()) next.completeExceptionally(taken);
         else CoordinatedShutdown.get(system).runAll(new OwnershipLost(taken.getMessage()));
     }
 }

@@ -1,8 +1,7 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.Failover;
-import io.ringfence.Settings;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -26,7 +25,7 @@ import java.util.function.Supplier;
  */
 public record GroupContext(
         Roster roster,
-        SettingsTree tree,
+        Settings settings,
         GroupClock clock,
         PublishedState published,
         GroupMetrics metrics,
@@ -38,13 +37,6 @@ public record GroupContext(
         MemoryBudget budget,
         Optional<Supplier<Set<ReplicaId>>> placed,
         StateStorage storage) {
-    public Settings settings() {
-        return tree.view();
-    }
-
-    public SettingsTree.Groups groupSettings() {
-        return tree.groups().get();
-    }
 
     public ReplicaId replica() {
         return settings().replica();
@@ -70,7 +62,7 @@ public record GroupContext(
     public LeaderRules leaderRules() {
         return LeaderRules.of(
                 settings().snapshots(),
-                SkippedSnapshots.of(tree).atMost().among(budget.groups()),
+                SkippedSnapshots.of(settings).atMost().among(budget.groups()),
                 settings().times(),
                 decisions.fixedState());
     }

@@ -2,7 +2,7 @@ package io.ringfence.internal.context;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,7 +57,7 @@ public final class HostedGroups {
      */
     public synchronized boolean ended(String group, CoordinatedShutdown.Reason reason) {
         ended.add(group);
-        if (SettingsTree.of(system).guest() || ended.size() < count) return true;
+        if (Settings.of(system).guest() || ended.size() < count) return true;
         CoordinatedShutdown.get(system).run(reason);
         return false;
     }

@@ -2,6 +2,7 @@ package io.ringfence.internal.context;
 
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MarkingCodec;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
@@ -57,11 +58,9 @@ public final class LeaderDecisions {
                 new MutationGuard(true, false), Optional.of(state), hasTransactions);
     }
 
-    /** The command as the leader appends it: see {@link Suite#knownToAll}. */
+    /** The command as the leader appends it: see {@link MarkingCodec#marked}. */
     public Payload marked(Payload command) {
-        return hasTransactions && Suite.isTransaction(command)
-                ? Suite.knownToAll(command)
-                : command;
+        return hasTransactions ? ((MarkingCodec) Suite.codec()).marked(command) : command;
     }
 
     /** For an event-sourced state machine. It outlasts the epochs of this node. */

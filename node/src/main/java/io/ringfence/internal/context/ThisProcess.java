@@ -3,7 +3,7 @@ package io.ringfence.internal.context;
 import akka.actor.typed.ActorSystem;
 import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.message.HeapReading;
@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** This node's process, for the status pages of all nodes. */
-public record ThisProcess(SettingsTree.Groups settings, NodeHeap heap, NodeDisk entities) {
+public record ThisProcess(Settings.Groups settings, NodeHeap heap, NodeDisk entities) {
     private static final String VERSION =
             Optional.ofNullable(ThisProcess.class.getPackage().getImplementationVersion())
                     .orElse("");
 
     public static ThisProcess of(ActorSystem<?> system) {
         return new ThisProcess(
-                SettingsTree.of(system).groups().get(), NodeHeap.of(system), NodeDisk.of(system));
+                Settings.of(system).groups(), NodeHeap.of(system), NodeDisk.of(system));
     }
 
     private static Optional<String> nonEmpty(String text) {

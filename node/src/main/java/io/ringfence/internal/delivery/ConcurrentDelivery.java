@@ -4,7 +4,7 @@ import io.ringfence.LeaderTask.Leadership;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.codec.AwaitsUpgrade;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.Deliveries.Delivery;
 import io.ringfence.internal.memory.MemoryBudget;
@@ -258,7 +258,7 @@ final class ConcurrentDelivery<E, C> {
             text +=
                     (". No call starts while the waiting results take " + deliveries.heldBytes())
                             + (" bytes: the limit is " + heldBytesMax() + " bytes (")
-                            + (SettingsTree.BUDGET + ")");
+                            + (Settings.BUDGET + ")");
         }
         effects.failed(outbox.name(), Math.max(1, delivery.failures), text);
     }

@@ -1,7 +1,7 @@
 package io.ringfence.internal.delivery;
 
 import io.ringfence.fence.internal.OpenConnections;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class HandlerCalls {
     private final String group;
     private final String outbox;
     private final GroupEffects effects;
-    private final SettingsTree.Groups settings;
+    private final Settings.Groups settings;
     private ExecutorService thread;
     private OpenConnections connections;
 
@@ -52,7 +52,7 @@ public final class HandlerCalls {
         this.group = shared.group();
         this.outbox = outbox;
         this.effects = shared.effects();
-        this.settings = shared.groupSettings();
+        this.settings = shared.settings().groups();
     }
 
     /**

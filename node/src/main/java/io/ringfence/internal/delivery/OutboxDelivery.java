@@ -73,7 +73,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         this.outbox = outbox;
         this.requester = requester;
         this.calls = new HandlerCalls(shared, outbox.name());
-        Duration timeout = shared.groupSettings().statementTimeout();
+        Duration timeout = shared.settings().groups().statementTimeout();
         this.positioned =
                 positionedTarget(outbox)
                         .map(

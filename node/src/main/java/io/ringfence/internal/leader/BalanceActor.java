@@ -11,8 +11,8 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent.ReachableMember;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
-import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Actors;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
@@ -109,7 +109,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
     }
 
     private Behavior<Command> onResumed(Resumed m) {
-        Optional<ReplicaId> replica = RingfenceConfig.replicaOf(m.member().getRoles());
+        Optional<ReplicaId> replica = Roles.replicaOf(m.member().getRoles());
         if (replica.isEmpty()) return this;
         unsteady.add(replica.get());
         timers.startSingleTimer(new Steady(replica.get()), steady);

@@ -106,9 +106,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeaderManagerMess
         this.rules =
                 new ManagerRules(
                         shared.replica(),
-                        shared.tree().election().get(),
+                        shared.settings().election(),
                         shared.settings().tick().toMillis(),
-                        shared.tree().reader());
+                        shared.settings().reader());
         this.transfers = new Transfers(shared, context.getSystem());
         context.getSelf().tell(new Check());
     }

@@ -11,7 +11,7 @@ import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
-import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.message.UnreachableReport;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
@@ -220,14 +220,14 @@ public final class DowningActor extends AbstractActorWithTimers {
         for (Member member : members.values()) {
             // Includes downed members, whose nodes may have restarted: see JoinBlockers.
             boolean reached = !isSelf(member) && !unreached.contains(member.uniqueAddress());
-            if (reached && member.hasRole(RingfenceConfig.ROLE)) {
+            if (reached && member.hasRole(Roles.ROLE)) {
                 sendReport(member.uniqueAddress(), report);
             }
         }
     }
 
     private static boolean hasReplica(Member member) {
-        return RingfenceConfig.replicaOf(member.getRoles()).isPresent();
+        return Roles.replicaOf(member.getRoles()).isPresent();
     }
 
     private void sendReport(UniqueAddress node, UnreachableReport report) {
@@ -269,12 +269,12 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     /** Its replica has moved to another node, which would stop as a duplicate if it resumed. */
     private boolean isReplaced(Member member) {
-        Optional<ReplicaId> hosted = RingfenceConfig.replicaOf(member.getRoles());
+        Optional<ReplicaId> hosted = Roles.replicaOf(member.getRoles());
         return hosted.isPresent()
                 && members.values().stream()
                         .filter(other -> WATCHED.contains(other.status()))
                         .filter(other -> !unreached.contains(other.uniqueAddress()))
-                        .anyMatch(other -> other.hasRole(RingfenceConfig.roleOf(hosted.get())));
+                        .anyMatch(other -> other.hasRole(Roles.roleOf(hosted.get())));
     }
 
     private void downGoneWithoutQuorum() {
@@ -354,7 +354,7 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     private Optional<ReplicaId> voterAt(Member member) {
         return reachability.voters().stream()
-                .filter(voter -> member.hasRole(RingfenceConfig.roleOf(voter)))
+                .filter(voter -> member.hasRole(Roles.roleOf(voter)))
                 .findFirst();
     }
 
@@ -377,7 +377,7 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     private void remember(Member member) {
         boolean newcomer = members.put(member.uniqueAddress(), member) == null;
-        if (isSelf(member) || !member.hasRole(RingfenceConfig.ROLE)) return;
+        if (isSelf(member) || !member.hasRole(Roles.ROLE)) return;
         // The first message on a new connection is the slowest, so it is sent now.
         if (!newcomer) return;
         sendReport(

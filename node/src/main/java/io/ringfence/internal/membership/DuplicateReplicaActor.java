@@ -15,8 +15,8 @@ import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.GetCurrentState;
 import akka.cluster.typed.Subscribe;
-import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Asks;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -131,7 +131,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
     }
 
     private boolean mayBeThisReplica(Member member, CurrentClusterState state) {
-        return member.hasRole(RingfenceConfig.roleOf(shared.replica()))
+        return member.hasRole(Roles.roleOf(shared.replica()))
                 && !member.address().equals(cluster.selfMember().address())
                 && !member.status().equals(MemberStatus.down())
                 && !member.status().equals(MemberStatus.removed())

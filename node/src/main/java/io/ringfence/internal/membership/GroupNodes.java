@@ -13,7 +13,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.ClusterStateSubscription;
 import akka.cluster.typed.GetCurrentState;
 import akka.cluster.typed.Subscribe;
-import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.message.LeaderManagerMessage;
@@ -143,8 +143,8 @@ public record GroupNodes(
         }
         wanted.addAll(shared.members().initialVoters());
         for (Member member : members) {
-            if (!member.hasRole(RingfenceConfig.JOINS)) continue;
-            wanted.addAll(RingfenceConfig.replicaOf(member.getRoles()).stream().toList());
+            if (!member.hasRole(Roles.JOINS)) continue;
+            wanted.addAll(Roles.replicaOf(member.getRoles()).stream().toList());
         }
         return wanted;
     }
@@ -160,7 +160,7 @@ public record GroupNodes(
             boolean gone =
                     member.status().equals(MemberStatus.down())
                             || member.status().equals(MemberStatus.removed());
-            if (gone || !member.hasRole(RingfenceConfig.roleOf(replica))) continue;
+            if (gone || !member.hasRole(Roles.roleOf(replica))) continue;
             if (best == null || isBetter(member, best, unreachable)) best = member;
         }
         return Optional.ofNullable(best);

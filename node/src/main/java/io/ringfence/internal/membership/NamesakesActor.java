@@ -18,10 +18,9 @@ import akka.cluster.typed.Cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.KnownGroups;
-import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.message.JsonExchange;
@@ -214,9 +213,9 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
         Set<Member> old = new HashSet<>();
         for (Member member : m.state().getMembers()) {
             if (member.status().equals(MemberStatus.down())) continue;
-            if (member.hasRole(Rosters.IDENTIFIES)) {
+            if (member.hasRole(Roles.IDENTIFIES)) {
                 now.put(member.uniqueAddress(), member);
-            } else if (RingfenceConfig.replicaOf(member.getRoles()).isPresent()) {
+            } else if (Roles.replicaOf(member.getRoles()).isPresent()) {
                 old.add(member);
                 if (!outdated.contains(member)) logOutdated(member);
             }
@@ -247,7 +246,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     }
 
     private Namesakes.Peer asOutdated(Member member) {
-        ReplicaId replica = RingfenceConfig.replicaOf(member.getRoles()).orElseThrow();
+        ReplicaId replica = Roles.replicaOf(member.getRoles()).orElseThrow();
         return new Namesakes.Peer(
                 member.uniqueAddress(), replica, Map.of(), true, isReachable(member));
     }
@@ -447,7 +446,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     }
 
     private ReplicaId replicaAt(UniqueAddress member) {
-        return RingfenceConfig.replicaOf(members.get(member).getRoles()).orElseThrow();
+        return Roles.replicaOf(members.get(member).getRoles()).orElseThrow();
     }
 
     private Namesakes namesakes() {

@@ -11,7 +11,7 @@ import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.event.Logging;
 import akka.event.LoggingAdapter;
-import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.config.Roles;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -65,7 +65,7 @@ public final class ProcessProbes extends AbstractActor {
 
     private void remember(Member member) {
         boolean self = member.uniqueAddress().equals(cluster.selfUniqueAddress());
-        if (self || RingfenceConfig.replicaOf(member.getRoles()).isEmpty()) return;
+        if (self || Roles.replicaOf(member.getRoles()).isEmpty()) return;
         Probed before = probes.get(member.address());
         if (before != null && !before.member().uniqueAddress().equals(member.uniqueAddress())) {
             forget(before.member());

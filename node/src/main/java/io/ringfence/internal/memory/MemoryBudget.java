@@ -1,7 +1,7 @@
 package io.ringfence.internal.memory;
 
 import io.ringfence.api.internal.client.Backlogs;
-import io.ringfence.internal.config.SettingsTree.SizeSetting;
+import io.ringfence.internal.config.Settings.SizeSetting;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.function.IntSupplier;

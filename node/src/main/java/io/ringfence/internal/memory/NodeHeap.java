@@ -5,7 +5,7 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.javadsl.Adapter;
 import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.api.internal.FactoryId;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
@@ -229,7 +229,7 @@ public final class NodeHeap implements Extension {
     }
 
     private static NodeHeap startOn(ActorSystem<?> system) {
-        NodeHeap heap = new NodeHeap(SettingsTree.of(system).heapFullPercent());
+        NodeHeap heap = new NodeHeap(Settings.of(system).heapFullPercent());
         Adapter.toClassic(system).registerOnTermination(heap::stop);
         heap.start();
         return heap;

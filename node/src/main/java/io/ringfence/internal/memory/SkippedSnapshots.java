@@ -1,6 +1,6 @@
 package io.ringfence.internal.memory;
 
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.SnapshotSkipping;
 
@@ -15,12 +15,12 @@ public record SkippedSnapshots(SnapshotSkipping atMost) {
     /** The entries between two snapshots take at most the heap size divided by this. */
     private static final int HEAP_DIVISOR = 4;
 
-    static SkippedSnapshots of(SettingsTree settings, long heapBytes) {
+    static SkippedSnapshots of(Settings settings, long heapBytes) {
         if (!settings.skipsSnapshots()) return new SkippedSnapshots(SnapshotSkipping.NONE);
         return new SkippedSnapshots(new SnapshotSkipping(heapBytes / HEAP_DIVISOR, BUSY_MILLIS));
     }
 
-    public static SkippedSnapshots of(SettingsTree settings) {
+    public static SkippedSnapshots of(Settings settings) {
         return of(settings, Heap.ofThisJvm().maxBytes());
     }
 

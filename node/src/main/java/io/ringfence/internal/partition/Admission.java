@@ -1,7 +1,7 @@
 package io.ringfence.internal.partition;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.TypeProblems;
@@ -41,18 +41,16 @@ final class Admission {
 
     Admission(PartitionHost<?, ?> host, TableClient table, RequestsInFlight inFlight) {
         Optional<RestoreMark> mark = RestoreMark.read(host.directory(), host.group());
-        SettingsTree settings = host.table().shared().tree();
+        Settings settings = host.table().shared().settings();
         this.host = host;
         this.table = table;
         this.inFlight = inFlight;
-        this.zone = settings.zone().get();
+        this.zone = settings.zone();
         this.layout =
                 new Layout(
                         host.count(),
                         host.voters(),
-                        settings.checksKeys().get()
-                                ? KeySamples.of(host.machine())
-                                : new TreeMap<>(),
+                        settings.checksKeys() ? KeySamples.of(host.machine()) : new TreeMap<>(),
                         mark.map(RestoreMark::backup).orElse(""));
         this.marked = mark.isPresent();
         this.typeProblem =
@@ -118,7 +116,7 @@ final class Admission {
     /** A node gets replicas once an operator has added it to the table's group. */
     private boolean isHost() {
         GroupContext shared = table.replica().shared();
-        return !shared.tree().reader()
+        return !shared.settings().reader()
                 && shared.members()
                         .latest()
                         .filter(members -> members.all().contains(shared.replica()))

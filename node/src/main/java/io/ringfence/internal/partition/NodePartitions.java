@@ -13,7 +13,7 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.UpgradeText;
 import io.ringfence.internal.memory.NodeDisk;
@@ -102,7 +102,7 @@ public final class NodePartitions<C, R> {
 
     /** The cluster role of the nodes that run that partitioned group. */
     public static String roleOf(String group) {
-        return Rosters.ROLE + "-partitions-" + group;
+        return Roles.ROLE + "-partitions-" + group;
     }
 
     private void registerGauges(MeterFactory meters) {

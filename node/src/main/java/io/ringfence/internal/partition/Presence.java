@@ -6,8 +6,8 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
-import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.protocol.partition.Placement;
@@ -53,7 +53,7 @@ final class Presence {
         Map<UniqueAddress, String> gone = new HashMap<>();
         for (Member member : state.getMembers()) {
             if (!member.hasRole(role)) continue;
-            String node = RingfenceConfig.replicaOf(member.getRoles()).orElseThrow().name();
+            String node = Roles.replicaOf(member.getRoles()).orElseThrow().name();
             if (ReachabilityState.of(system).isGone(member.address().toString())) {
                 gone.put(member.uniqueAddress(), node);
                 continue;

@@ -75,7 +75,7 @@ public record RunningReplica<C, R>(
                 shared.group() + "-" + name,
                 task,
                 shared.published(),
-                shared.groupSettings().slowCall());
+                shared.settings().groups().slowCall());
     }
 
     boolean leads() {

@@ -163,7 +163,7 @@ public record EventDecider<S, C>(
         }
         EncodedDecision<S> decision = limited(state, decide(state, decoded, command, version));
         boolean explained =
-                shared.groupSettings().inspector() || shared.effects().explainsDecisions();
+                shared.settings().groups().inspector() || shared.effects().explainsDecisions();
         boolean named = explained && decoded != null;
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }

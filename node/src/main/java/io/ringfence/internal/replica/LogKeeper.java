@@ -49,7 +49,7 @@ final class LogKeeper {
         this.shared = shared;
         this.heap = heap;
         this.budget = new LogBudget(shared.budget(), stateInFile);
-        this.skipped = SkippedSnapshots.of(shared.tree());
+        this.skipped = SkippedSnapshots.of(shared.settings());
         this.pace = SnapshotPace.idle(shared.settings().snapshots().tailBytesMax());
     }
 

@@ -139,7 +139,7 @@ public final class Machine<S, C, R> {
     }
 
     private void publishState(EntryId at, S now, PendingEffects pending) {
-        boolean isRead = shared.groupSettings().inspector() || shared.storage().isScanned();
+        boolean isRead = shared.settings().groups().inspector() || shared.storage().isScanned();
         if (isRead) shared.published().state(at, now, pending);
     }
 

@@ -41,7 +41,7 @@ final class RemovalDetector {
     RemovalDetector(GroupContext shared, ActorRef<RouterMessage> router) {
         this.shared = shared;
         this.router = router;
-        this.wasMember = !shared.tree().mayJoin();
+        this.wasMember = !shared.settings().mayJoin();
         this.quietSinceMillis = shared.clock().nowMillis();
     }
 
@@ -71,7 +71,7 @@ final class RemovalDetector {
 
     /** According to the replica's own log, which may be stale. */
     private boolean votesAsReader() {
-        return shared.tree().reader()
+        return shared.settings().reader()
                 && shared.members()
                         .latest()
                         .filter(members -> members.voters().containsKey(shared.replica()))
@@ -88,7 +88,7 @@ final class RemovalDetector {
     private void onMembers(Outcome<Payload> outcome) {
         if (!(outcome instanceof Outcome.Done<Payload> done)) return;
         Members members = MembersFormat.members(done);
-        if (shared.tree().reader() && members.voters().containsKey(shared.replica())) {
+        if (shared.settings().reader() && members.voters().containsKey(shared.replica())) {
             stopReason =
                     Optional.of(new GroupActorMessage.ReadOnlyReplicaIsVoter(readerVotesReason()));
             return;

@@ -184,7 +184,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private static ReplicaRules rules(GroupContext shared) {
         Follower.Times times = shared.settings().times();
         SnapshotSettings snapshotSettings = shared.settings().snapshots();
-        Program program = shared.types().program(shared.tree().reader());
+        Program program = shared.types().program(shared.settings().reader());
         return ReplicaRules.of(shared.roster(), times, snapshotSettings, program);
     }
 

@@ -7,11 +7,10 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import com.typesafe.config.Config;
+import io.ringfence.Afterwards;
 import io.ringfence.GuardedTls;
 import io.ringfence.OwnershipSetup;
-import io.ringfence.Ringfence;
-import io.ringfence.Ringfence.Afterwards;
-import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.config.ConfigValidator;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.persistence.Database;
@@ -67,7 +66,7 @@ final class ActorSystemRun {
 
     private static void validate(Config config) {
         try {
-            RingfenceConfig.check(config);
+            ConfigValidator.check(config);
         } catch (IllegalArgumentException e) {
             throw new StartupException(e.getMessage(), e);
         }
@@ -153,6 +152,6 @@ final class ActorSystemRun {
                             + " the node there names these settings, with both values",
                     program.nodes());
         }
-        return Ringfence.afterwards(system);
+        return Terminations.afterwards(system);
     }
 }

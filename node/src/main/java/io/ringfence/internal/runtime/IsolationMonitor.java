@@ -6,9 +6,9 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.membership.Ports;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Roles;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.membership.OtherCluster;
 import io.ringfence.internal.membership.OtherCluster.Response;
 import io.ringfence.internal.membership.ReachabilityState;
@@ -95,7 +95,7 @@ public final class IsolationMonitor {
     public Optional<String> reasonToLeave(long nowNanos) {
         Cluster cluster = Cluster.get(Adapter.toClassic(system));
         boolean abandoned = isAbandoned(cluster, nowNanos);
-        if (SettingsTree.of(system).guest()) return Optional.empty();
+        if (Settings.of(system).guest()) return Optional.empty();
         if (abandoned) return Optional.of("there is a larger cluster");
         Set<Address> seenBy = cluster.state().getSeenBy();
         return unknown.staysUnknown(cluster.selfMember(), reached(cluster), seenBy, nowNanos)
@@ -199,16 +199,13 @@ public final class IsolationMonitor {
         Set<ReplicaId> voters = reachability.voters();
         // A joining replica does not know the voters yet, and cannot learn them alone.
         if (voters.isEmpty()) return isAlone(reached);
-        long replicas =
-                voters.stream().map(RingfenceConfig::roleOf).filter(roles::contains).count();
+        long replicas = voters.stream().map(Roles::roleOf).filter(roles::contains).count();
         return replicas < Quorum.majorityOf(voters).needed();
     }
 
     private boolean isAlone(Set<Member> reached) {
         Member self = Cluster.get(Adapter.toClassic(system)).selfMember();
-        return reached.stream()
-                .filter(member -> member.hasRole(RingfenceConfig.ROLE))
-                .allMatch(self::equals);
+        return reached.stream().filter(member -> member.hasRole(Roles.ROLE)).allMatch(self::equals);
     }
 
     /** The members that this node reached at any moment since the previous check. */

@@ -2,7 +2,7 @@ package io.ringfence.internal.runtime;
 
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
-import io.ringfence.Ringfence.Afterwards;
+import io.ringfence.Afterwards;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.replica.StoredState;

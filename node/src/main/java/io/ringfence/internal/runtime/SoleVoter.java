@@ -3,6 +3,7 @@ package io.ringfence.internal.runtime;
 import com.typesafe.config.Config;
 import io.ringfence.internal.replica.StoredState;
 import io.ringfence.persistence.Database;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.Iterator;
@@ -57,7 +58,7 @@ final class SoleVoter {
         return state.standing().isVoter()
                 && state.founding()
                         .map(state.log().memberHistory()::members)
-                        .filter(members -> members.quorum().isMetBy(Set.of(replica)))
+                        .filter(members -> Quorum.of(members).isMetBy(Set.of(replica)))
                         .isPresent();
     }
 }

@@ -64,7 +64,7 @@ public final class ReplicaTable {
                         shared.group() + "-table-" + table.name(),
                         task,
                         shared.published(),
-                        shared.groupSettings().slowCall());
+                        shared.settings().groups().slowCall());
         return () -> {
             running.close();
             shared.effects().removeHandler(name);

@@ -118,7 +118,7 @@ final class TableFollower<S> {
         this.leadership = leadership;
         this.written = written;
         this.reader = new PartitionReader(shared, partition, kind.name());
-        SqlTimeouts timeouts = new SqlTimeouts(shared.groupSettings().statementTimeout());
+        SqlTimeouts timeouts = new SqlTimeouts(shared.settings().groups().statementTimeout());
         this.positions = new TablePositions(table, kind.name(), partition.number(), timeouts);
         this.calls = new HandlerCalls(shared, name);
         this.run = new DeliveryRun(shared, requester, CONFIRM_TIMEOUT);

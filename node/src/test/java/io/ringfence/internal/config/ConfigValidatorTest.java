@@ -66,20 +66,16 @@ class ConfigValidatorTest {
                 .contains(named);
     }
 
-    /** A node without partitions, for example, starts whatever their settings are. */
     @Test
-    void aWrongValueInABranchIsReportedOnlyWhenTheBranchIsUsed() {
-        Config config = with("ringfence { check-keys = maybe, outbox.slow-call = 0 s }");
-        assertThat(ConfigValidator.in(config)).isEmpty();
-        SettingsTree tree = SettingsTree.of(config);
-        assertThatThrownBy(tree.checksKeys()::get).hasMessageContaining("check-keys");
-        assertThatThrownBy(tree.groups()::get)
+    void aDurationMustBePositive() {
+        assertThatThrownBy(() -> RingfenceConfig.check(with("ringfence.outbox.slow-call = 0 s")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("ringfence.outbox.slow-call is 0 ms, but must be at least 1 ms");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"snapshots.skip", "heap.full", "heap.budget", "leader.window"})
+    @ValueSource(
+            strings = {"snapshots.skip", "heap.full", "heap.budget", "leader.window", "check-keys"})
     void anUnreadableValueFailsTheCheck(String setting) {
         assertThatThrownBy(() -> RingfenceConfig.check(with("ringfence." + setting + " = much")))
                 .isInstanceOf(ConfigException.class)

@@ -38,7 +38,7 @@ class GroupValidatorTest {
 
     private static void check(Sum machine, String voter, Config config) {
         Group<Long, Long, Long> group = Group.of("sum", machine).withVoters(voter);
-        GroupValidator.check(group, Groups.roster(group), ReplicaId.of("r1"), config);
+        GroupValidator.check(group, Rosters.ofVoters(group), ReplicaId.of("r1"), config);
     }
 
     private static void assertRefused(Sum machine, String voter, Config config, String line) {

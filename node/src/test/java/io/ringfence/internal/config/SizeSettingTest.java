@@ -3,7 +3,7 @@ package io.ringfence.internal.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.internal.config.SettingsTree.SizeSetting;
+import io.ringfence.internal.config.Settings.SizeSetting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.StateMachine;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.Traces;
@@ -66,7 +66,7 @@ public final class Contexts {
             GroupTypes types,
             LeaderDecisions decisions,
             StateStorage storage) {
-        SettingsTree tree = SettingsTree.of(config);
+        Settings tree = Settings.of(config);
         return new GroupContext(
                 roster,
                 tree,

@@ -10,6 +10,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.Afterwards;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.Ringfence;
@@ -110,7 +111,7 @@ class LeaderActorTest {
         leader().tell(new LeaderMessage.Answered(null));
         assertThat(await(ServingState.Poisoned.class).cause()).contains("no rule of a leader");
         node.awaitEnd();
-        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
+        assertThat(Ringfence.afterwards(node.system())).isEqualTo(Afterwards.FAIL);
     }
 
     @Test

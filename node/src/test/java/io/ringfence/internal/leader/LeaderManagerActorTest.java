@@ -19,6 +19,7 @@ import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.TestNode;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
@@ -105,7 +106,7 @@ class LeaderManagerActorTest {
                         .formatted(DISK.name());
         String roles =
                 "akka.cluster { roles = [%s, %s], downing-provider-class = \"\" }"
-                        .formatted(RingfenceConfig.roleOf(R2), RingfenceConfig.roleOf(R3));
+                        .formatted(Roles.roleOf(R2), Roles.roleOf(R3));
         kit =
                 ActorTestKit.create(
                         "test",

@@ -8,7 +8,7 @@ import akka.cluster.Member;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;

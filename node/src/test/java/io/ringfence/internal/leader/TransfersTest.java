@@ -17,6 +17,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.TestNode;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
@@ -69,7 +70,7 @@ class TransfersTest {
                                         akka.remote.artery.canonical.hostname = 127.0.0.1
                                         akka.remote.artery.canonical.port = 0
                                         """
-                                                .formatted(RingfenceConfig.roleOf(R1)))
+                                                .formatted(Roles.roleOf(R1)))
                                 .withFallback(ConfigFactory.load()));
         started = Optional.of(kit);
         Cluster cluster = Cluster.get(kit.system());

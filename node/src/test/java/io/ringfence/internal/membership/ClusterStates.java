@@ -6,7 +6,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.util.Version;
-import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.config.Roles;
 import io.ringfence.protocol.ReplicaId;
 import java.util.List;
 import java.util.Set;
@@ -29,8 +29,8 @@ public final class ClusterStates {
     static Member member(int port, int number, MemberStatus status, String replica) {
         Address address = new Address("akka", "test", "127.0.0.1", port);
         Set<String> all = new java.util.TreeSet<>();
-        all.add(RingfenceConfig.ROLE);
-        all.add(RingfenceConfig.roleOf(ReplicaId.of(replica)));
+        all.add(Roles.ROLE);
+        all.add(Roles.roleOf(ReplicaId.of(replica)));
         // Akka requires every member to belong to a data centre.
         all.add("dc-default");
         return new Member(

@@ -12,7 +12,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.protocol.message.HeapLevel;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -31,7 +31,7 @@ class HeapMeasureTest {
                 RingfenceConfig.load(
                         ConfigFactory.parseMap(
                                 Map.of("ringfence.replica", "r1", "ringfence.heap.full", setting)));
-        return HeapMarks.ofPercent(SettingsTree.of(config).heapFullPercent(), megabytes * MB);
+        return HeapMarks.ofPercent(Settings.of(config).heapFullPercent(), megabytes * MB);
     }
 
     private HeapLevel level() {

@@ -7,9 +7,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
-import io.ringfence.internal.config.SettingsTree;
-import io.ringfence.internal.config.SettingsTree.SizeSetting;
+import io.ringfence.internal.config.Settings;
+import io.ringfence.internal.config.Settings.SizeSetting;
 import io.ringfence.internal.memory.MemoryBudget.Buffer;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.session.EffectsLimits;
@@ -41,18 +40,16 @@ class MemoryBudgetTest {
 
     @Test
     void theBudgetIsAShareOfTheHeapOrASize() {
-        assertThat(SettingsTree.budgetBytes(DEFAULTS, 500 * MIB)).isEqualTo(100 * MIB);
-        assertThat(SettingsTree.budgetBytes(with("heap.budget = 7 MiB"), 500 * MIB))
-                .isEqualTo(7 * MIB);
+        assertThat(Settings.budgetBytes(DEFAULTS, 500 * MIB)).isEqualTo(100 * MIB);
+        assertThat(Settings.budgetBytes(with("heap.budget = 7 MiB"), 500 * MIB)).isEqualTo(7 * MIB);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0%", "101%", "20", "1 GiB", "much"})
     void aBudgetThatIsNoPartOfTheHeapIsRefused(String value) {
-        assertThatThrownBy(
-                        () -> SettingsTree.budgetBytes(with("heap.budget = " + value), 500 * MIB))
+        assertThatThrownBy(() -> Settings.budgetBytes(with("heap.budget = " + value), 500 * MIB))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining(SettingsTree.BUDGET);
+                .hasMessageContaining(Settings.BUDGET);
     }
 
     @Test

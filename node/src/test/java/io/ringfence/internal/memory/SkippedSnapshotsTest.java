@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.Settings;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class SkippedSnapshotsTest {
         Config config =
                 ConfigFactory.parseString(
                         "ringfence { replica = r1, snapshots {" + settings + "} }");
-        return SkippedSnapshots.of(SettingsTree.of(RingfenceConfig.load(config)), 512 * MIB);
+        return SkippedSnapshots.of(Settings.of(RingfenceConfig.load(config)), 512 * MIB);
     }
 
     @Test

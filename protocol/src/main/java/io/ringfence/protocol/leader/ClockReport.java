@@ -1,5 +1,6 @@
 package io.ringfence.protocol.leader;
 
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,7 +27,7 @@ public record ClockReport(
         if (!s.phase().replicates()) return Optional.empty();
         Membership membership = s.replication().orElseThrow().membership();
         SortedMap<ReplicaId, Long> walls = LeaderClock.wallMillis(s);
-        Optional<Long> agreed = membership.members().quorum().reached(walls);
+        Optional<Long> agreed = Quorum.of(membership.members()).reached(walls);
         if (agreed.isEmpty()) return Optional.empty();
         SortedMap<ReplicaId, Long> differences = new TreeMap<>();
         long trip = 0;

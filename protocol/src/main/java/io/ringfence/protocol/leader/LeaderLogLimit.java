@@ -3,6 +3,7 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
@@ -91,7 +92,7 @@ final class LeaderLogLimit {
     private static boolean isResponsiveVoter(LeaderStep step, Progress p) {
         return LeaderQuorum.isResponsive(step, p)
                 && p.standing().filter(Standing::isVoter).isPresent()
-                && step.members().quorum().all().contains(p.replica());
+                && Quorum.of(step.members()).all().contains(p.replica());
     }
 
     private static boolean hasQuorumWithRoom(LeaderStep step, int reserves) {
@@ -101,7 +102,7 @@ final class LeaderLogLimit {
                 withRoom.add(p.replica());
             }
         }
-        return step.members().quorum().isMetBy(withRoom);
+        return Quorum.of(step.members()).isMetBy(withRoom);
     }
 
     /**
@@ -248,7 +249,7 @@ final class LeaderLogLimit {
                 if (here || !step.isGone(p.replica())) able.add(p.replica());
             }
         }
-        if (!hasSuccessor || !step.members().quorum().isMetBy(able)) return Optional.empty();
+        if (!hasSuccessor || !Quorum.of(step.members()).isMetBy(able)) return Optional.empty();
         return Optional.of(
                 here
                         ? "the snapshots of " + full.replica() + " fail, and its log is full"
@@ -266,6 +267,6 @@ final class LeaderLogLimit {
             if (staysFull(step.replication().log(), p)) full = p;
             else others.add(p.replica());
         }
-        return full == null || step.members().quorum().isMetBy(others) ? null : full;
+        return full == null || Quorum.of(step.members()).isMetBy(others) ? null : full;
     }
 }

@@ -1,6 +1,7 @@
 package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ final class LeaderStall {
                 step.replication().progress().values().stream()
                         .anyMatch(p -> p.catchUp().isPresent());
         int sources =
-                serves || !fetches ? 1 : Math.max(1, step.members().quorum().all().size() - 1);
+                serves || !fetches ? 1 : Math.max(1, Quorum.of(step.members()).all().size() - 1);
         return sources * LeaderSnapshots.WAIT_INTERVALS + 1;
     }
 

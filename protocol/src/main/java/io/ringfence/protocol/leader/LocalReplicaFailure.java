@@ -2,6 +2,7 @@ package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.message.LogSummary;
@@ -46,7 +47,7 @@ final class LocalReplicaFailure {
         if (!step.state().phase().replicates()) return othersVote(step);
         Set<ReplicaId> writing = othersWith(step, lacking(step));
         boolean repeated = step.state().retryState().failures() >= ATTEMPTS;
-        return repeated ? !writing.isEmpty() : step.members().quorum().isMetBy(writing);
+        return repeated ? !writing.isEmpty() : Quorum.of(step.members()).isMetBy(writing);
     }
 
     /** The other voters that respond, and have the log up to that index. */

@@ -101,7 +101,7 @@ final class LogChoice {
     }
 
     private Members members(LogSummary log) {
-        return log.members().orElseGet(() -> Members.of(group.orElseThrow()));
+        return log.members().orElseGet(() -> group.orElseThrow().members());
     }
 
     private Set<ReplicaId> electors(LogSummary log) {

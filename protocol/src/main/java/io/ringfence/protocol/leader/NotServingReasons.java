@@ -35,7 +35,7 @@ final class NotServingReasons {
                 new LogChoice(
                         SafetyRules.ALL, s.seat().localReplica(), LogSummary.ofAll(e.probed()));
         Optional<Members> members = choice.members();
-        Quorum quorum = members.map(Members::quorum).orElseGet(s.seat().roster()::majority);
+        Quorum quorum = members.map(Quorum::of).orElseGet(s.seat().roster()::majority);
         int all = quorum.all().size();
         String refused = e.refusals().isEmpty() ? "" : "; " + refusals(e);
         if (s.phase() == LeaderPhase.PROBING) {

@@ -99,7 +99,7 @@ public final class MemberHistory {
                 readmitted.putIfAbsent(c.replica(), c.incarnation());
             }
         }
-        Members members = named.map(NamedMembers::members).orElseGet(() -> Members.of(founding));
+        Members members = named.map(NamedMembers::members).orElseGet(() -> founding.members());
         return members.readmitted(readmitted);
     }
 

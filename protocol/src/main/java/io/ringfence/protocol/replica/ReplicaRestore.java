@@ -1,6 +1,7 @@
 package io.ringfence.protocol.replica;
 
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.KeptSnapshots;
@@ -123,7 +124,7 @@ final class ReplicaRestore {
     private static boolean isSoleVoter(ReplicaState s) {
         Set<ReplicaId> alone = Collections.singleton(s.replica());
         return s.founding()
-                .filter(f -> s.log().memberHistory().members(f).quorum().all().equals(alone))
+                .filter(f -> Quorum.of(s.log().memberHistory().members(f)).all().equals(alone))
                 .isPresent();
     }
 

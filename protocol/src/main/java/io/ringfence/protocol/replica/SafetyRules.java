@@ -284,7 +284,7 @@ public class SafetyRules extends TimerSafetyRules {
 
     /** A quorum is a majority of the voters; in joint consensus, also of the old voters. */
     public Quorum quorum(Members members) {
-        return members.quorum();
+        return Quorum.of(members);
     }
 
     /** A grant counts only from the incarnation that the adopted log names. */

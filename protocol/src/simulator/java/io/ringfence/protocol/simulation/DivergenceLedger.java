@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.leader.LeaderState;
@@ -150,7 +151,7 @@ final class DivergenceLedger {
                 checkOffer(after, p);
             }
         }
-        if (members.quorum().isMetBy(wrongVoters)) return;
+        if (Quorum.of(members).isMetBy(wrongVoters)) return;
         for (Entry entry :
                 r.log().range(was.log().lastId().index().next(), r.log().lastId().index())) {
             if (entry.content() instanceof Content.Readmitted c) checkReadmission(c);

@@ -410,7 +410,7 @@ final class Ledger {
 
     /** The committed membership. */
     Members members(Founding group) {
-        if (committed.isEmpty()) return Members.of(group);
+        if (committed.isEmpty()) return group.members();
         return Log.after(model.position(Index.of(committed.size()))).memberHistory().members(group);
     }
 
@@ -419,7 +419,7 @@ final class Ledger {
         return model.position(Index.of(applied))
                 .members()
                 .filter(named -> named.at().index().isAfter(group.origin().index()))
-                .orElse(new NamedMembers(Members.of(group), EntryId.ZERO));
+                .orElse(new NamedMembers(group.members(), EntryId.ZERO));
     }
 
     /** Called before a node deletes its replica, because that has moved to other nodes. */

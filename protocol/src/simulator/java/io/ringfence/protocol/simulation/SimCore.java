@@ -2,6 +2,7 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.ArrayList;
@@ -110,7 +111,7 @@ final class SimCore {
         List<SimNode> promoted = new ArrayList<>(outside);
         promoted.removeAll(core);
         promoted.removeIf(n -> now.voter(n.id).isEmpty() || initial.voter(n.id).isPresent());
-        if (promoted.isEmpty() || now.quorum().isMetBy(sound)) return false;
+        if (promoted.isEmpty() || Quorum.of(now).isMetBy(sound)) return false;
         run.count("promoted learners healed");
         core.addAll(promoted);
         run.heal(core);

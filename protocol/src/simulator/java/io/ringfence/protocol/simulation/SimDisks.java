@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
@@ -132,7 +133,7 @@ final class SimDisks {
             boolean counts = voter.equals(Optional.of(standing.incarnation()));
             if (!lost.contains(other) && isVoter(other) && counts) sound.add(other.id);
         }
-        return members.quorum().isMetBy(sound);
+        return Quorum.of(members).isMetBy(sound);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.Event;
@@ -51,7 +52,7 @@ final class SimQuorumCheck {
         for (SimNode other : nodes) {
             if (other != without && isSound(other)) sound.add(other.id);
         }
-        return ledger.members(group).quorum().isMetBy(sound);
+        return Quorum.of(ledger.members(group)).isMetBy(sound);
     }
 
     /** Whether the node is a voter in its current incarnation, with a loaded or readable state. */

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * group, and the others wait for {@link #startReplica}.
  */
 class SimTurns extends SimOperations implements SimPlacement {
-    /** The same value as in {@code SettingsTree}. */
+    /** The same value as in {@code Settings}. */
     private static final long TURN_MILLIS = 200;
 
     /** The actors of a replica that runs, and their scheduling. */

@@ -149,7 +149,7 @@ final class TimeLedger {
     }
 
     private void allowFor(Replication r) {
-        long ahead = r.membership().members().quorum().reached(everAheadMillis).orElse(0L);
+        long ahead = Quorum.of(r.membership().members()).reached(everAheadMillis).orElse(0L);
         majorityAheadMillis = Math.max(majorityAheadMillis, ahead);
     }
 
@@ -215,7 +215,7 @@ final class TimeLedger {
                         });
         if (n.host.wallMillis >= earliest) right.add(n.id);
         else right.remove(n.id);
-        Quorum quorum = n.leader.replication().orElseThrow().membership().members().quorum();
+        Quorum quorum = Quorum.of(n.leader.replication().orElseThrow().membership().members());
         return quorum.isMetBy(right);
     }
 

@@ -163,7 +163,7 @@ class LogCutTest {
         assertThat(log.memberHistory().members(FOUNDING)).isEqualTo(changed);
         Founding anew =
                 new Founding(new GroupId("g", "g2"), Term.of(9), FOUNDING.voters(), id("2/6"));
-        assertThat(log.memberHistory().members(anew)).isEqualTo(Members.of(anew));
+        assertThat(log.memberHistory().members(anew)).isEqualTo(anew.members());
         assertThat(log.memberHistory().namedMembers(anew)).isEmpty();
         assertThat(log.memberHistory().readmissionOf(R2, anew)).isEmpty();
         Log readmittedSince = log.append(List.of(readmission("9/7", R2, secondIncarnation(R2))));

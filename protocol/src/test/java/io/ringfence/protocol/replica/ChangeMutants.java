@@ -114,7 +114,7 @@ final class ChangeMutants {
             new SafetyRules() {
                 @Override
                 public Members readVoters(Members now, Founding founding) {
-                    return Members.of(founding);
+                    return founding.members();
                 }
             };
 
@@ -122,7 +122,7 @@ final class ChangeMutants {
             new SafetyRules() {
                 @Override
                 public Members leaseVoters(Members now, Founding founding) {
-                    return Members.of(founding);
+                    return founding.members();
                 }
             };
 }

@@ -186,7 +186,7 @@ public enum Mutant {
             new SafetyRules() {
                 @Override
                 public Quorum quorum(Members members) {
-                    Quorum majority = members.quorum();
+                    Quorum majority = Quorum.of(members);
                     return new Quorum(majority.voters(), majority.needed() - 1);
                 }
             }),

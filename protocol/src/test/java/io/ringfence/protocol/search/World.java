@@ -5,6 +5,7 @@ import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Standing;
@@ -245,7 +246,7 @@ final class World {
         Set<ReplicaId> intact = new TreeSet<>(REPLICAS);
         intact.removeIf(id -> id.equals(dropping) || !votes(id, members));
         Broken.unless(
-                members.quorum().isMetBy(intact),
+                Quorum.of(members).isMetBy(intact),
                 "a log is dropped only if a quorum of others is intact",
                 dropping);
     }

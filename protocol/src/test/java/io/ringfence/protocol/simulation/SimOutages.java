@@ -57,7 +57,7 @@ final class SimOutages {
         if (zone.isEmpty()) return;
         List<SimNode> outside =
                 cluster.nodes().stream().filter(n -> cluster.zone(n).equals(zone)).toList();
-        Quorum voters = table.members().orElseThrow().quorum();
+        Quorum voters = Quorum.of(table.members().orElseThrow());
         outside.forEach(table::crash);
         Set<ReplicaId> left = new TreeSet<>(others(outside).stream().map(n -> n.id).toList());
         Ledger.check(voters.isMetBy(left), ZONE, "zone " + zone + cluster.summary());

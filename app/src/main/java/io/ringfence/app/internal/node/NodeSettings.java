@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.Group;
 import io.ringfence.api.StateMachine;
-import io.ringfence.internal.config.Groups;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.NodePlace;
@@ -104,7 +103,7 @@ public record NodeSettings(
     private static int bootstrapQuorum(List<String> voters, List<HostPort> contactPoints) {
         return voters.isEmpty()
                 ? contactPoints.size() / 2 + 1
-                : Groups.roster(group(voters)).quorum();
+                : Rosters.ofVoters(group(voters)).quorum();
     }
 
     /** Akka addresses are URIs, whose host cannot contain an underscore. */

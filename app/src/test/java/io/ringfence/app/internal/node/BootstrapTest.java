@@ -23,7 +23,7 @@ import io.ringfence.http.internal.server.NodeMetrics;
 import io.ringfence.http.internal.token.Tokens;
 import io.ringfence.http.tls.Authority;
 import io.ringfence.http.tls.ServerTls;
-import io.ringfence.internal.config.Groups;
+import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
 import io.ringfence.internal.runtime.NodePlace;
@@ -217,8 +217,8 @@ class BootstrapTest {
         NodeSettings own = node.settings();
         NodePlace place =
                 new NodePlace(
-                        List.of(Groups.roster(own.group()).group()),
-                        Groups.roster(own.group()),
+                        List.of(Rosters.ofVoters(own.group()).group()),
+                        Rosters.ofVoters(own.group()),
                         own.replica(),
                         own.cluster().toString(),
                         List.of());

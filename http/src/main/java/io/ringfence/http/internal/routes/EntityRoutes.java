@@ -220,7 +220,7 @@ public final class EntityRoutes {
         return Internals.of(hosted).tables().stream().anyMatch(table -> table.history().isPresent())
                 || Internals.of(hosted)
                         .current()
-                        .map(node -> node.host().table().shared().groupSettings().inspector())
+                        .map(node -> node.host().table().shared().settings().groups().inspector())
                         .orElse(true);
     }
 

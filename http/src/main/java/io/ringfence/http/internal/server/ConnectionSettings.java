@@ -1,8 +1,8 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.SettingsTree;
-import io.ringfence.internal.config.SettingsTree.SizeSetting;
+import io.ringfence.internal.config.Settings;
+import io.ringfence.internal.config.Settings.SizeSetting;
 import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.MemoryBudget.Buffer;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public record ConnectionSettings(
                 Math.toIntExact(http.getBytes("max-uri-length")),
                 http.getString("server-header"),
                 new MemoryBudget(
-                                SettingsTree.budgetBytes(config, Runtime.getRuntime().maxMemory()),
+                                Settings.budgetBytes(config, Runtime.getRuntime().maxMemory()),
                                 () -> 1)
                         .bytes(
                                 Buffer.HTTP,

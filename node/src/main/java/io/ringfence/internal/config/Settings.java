@@ -5,28 +5,55 @@ import akka.actor.typed.Extension;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.Settings;
 import io.ringfence.api.internal.FactoryId;
+import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.leader.Candidacy;
 import java.time.Duration;
-import java.util.function.Supplier;
 
 /**
  * The settings that a running node and its groups use. An actor system reads them once.
  *
- * <p>Add a new setting as a plain component, so that {@code RingfenceConfig.check} rejects a wrong
- * value. A branch in a {@link Supplier} throws for a wrong value only when the node uses it.
- *
- * @param view the settings that applications see. That record is public, and so cannot grow
+ * @param snapshots when snapshots are taken, and how they are transferred
+ * @param sessions the limits for newly opened sessions
+ * @param readLease how long a leader may answer reads by itself after a quorum confirmed it; zero
+ *     for a group without lease reads
+ * @param tick the interval of the timer that drives leaders and replicas
+ * @param clockOffset added to this machine's wall clock, for tests of clock skew
+ * @param drain how long a leader that is asked to stop may take to complete the requests that it
+ *     has accepted
+ * @param replyBytesMax the size limit for the reply to a command or query
+ * @param reserveAhead how far ahead a leader reserves values that it issues from memory, such as
+ *     timestamps
+ * @param statusTimeout how long a replica may take to report its status
+ * @param requestsMax the limit for this node's requests in flight
+ * @param stashCapacity messages that a replica keeps while a write is in flight
+ * @param restartMin the shortest pause before a replica starts again after its journal failed
+ * @param restartMax the longest such pause
  * @param manual whether only an operator activates a release
  * @param heapFullPercent 0 if the node is never full
  * @param budgetBytes the memory for all buffers of the node
  * @param lockWait how long the database session of a killed process may linger
  */
-public record SettingsTree(
-        Settings view,
+public record Settings(
+        ReplicaId replica,
+        LeaderSettings leader,
+        SnapshotSettings snapshots,
+        SessionLimits sessions,
+        Duration readLease,
+        Duration tick,
+        Duration clockOffset,
+        Duration drain,
+        int replyBytesMax,
+        Duration reserveAhead,
+        Duration statusTimeout,
+        int requestsMax,
+        int stashCapacity,
+        Duration restartMin,
+        Duration restartMax,
         boolean guest,
         boolean reader,
         boolean mayJoin,
@@ -35,16 +62,16 @@ public record SettingsTree(
         int heapFullPercent,
         long budgetBytes,
         long frameBytes,
-        Supplier<Candidacy.Times> election,
-        Supplier<Groups> groups,
-        Supplier<SizeSetting> outboxSize,
-        Supplier<Boolean> checksKeys,
-        Supplier<String> zone,
-        Supplier<Duration> lockWait)
+        Candidacy.Times election,
+        Groups groups,
+        SizeSetting outboxSize,
+        boolean checksKeys,
+        String zone,
+        Duration lockWait)
         implements Extension {
     public static final String BUDGET = "ringfence.heap.budget";
 
-    private static final FactoryId<SettingsTree> ID =
+    private static final FactoryId<Settings> ID =
             new FactoryId<>(system -> of(system.settings().config()));
 
     /** The stagger between nodes. A healthy candidate sends its first pre-vote within it. */
@@ -92,49 +119,100 @@ public record SettingsTree(
         }
     }
 
-    public static SettingsTree of(ActorSystem<?> system) {
+    public static Settings of(ActorSystem<?> system) {
         return ID.apply(system);
     }
 
     /** Throws {@link ConfigException} or {@link IllegalArgumentException} for a wrong value. */
-    public static SettingsTree of(Config config) {
-        Settings view = Settings.of(config);
-        return new SettingsTree(
-                view,
+    public static Settings of(Config config) {
+        Config ringfence = config.getConfig("ringfence");
+        LeaderSettings leader = leader(ringfence.getConfig("leader"));
+        SnapshotSettings snapshots = snapshots(ringfence.getConfig("snapshots"));
+        return new Settings(
+                ReplicaId.of(ringfence.getString("replica")),
+                leader,
+                snapshots,
+                sessions(ringfence.getConfig("sessions")),
+                ringfence.getDuration("read-lease"),
+                ringfence.getDuration("tick"),
+                ringfence.getDuration("clock-offset"),
+                ringfence.getDuration("leader.drain"),
+                bytes(ringfence, "reply-size"),
+                ringfence.getDuration("leader.reserve-ahead"),
+                ringfence.getDuration("status-timeout"),
+                ringfence.getInt("requests"),
+                ringfence.getInt("stash-capacity"),
+                ringfence.getDuration("replica-restart.min-backoff"),
+                ringfence.getDuration("replica-restart.max-backoff"),
                 GuestConfig.isGuest(config),
                 Rosters.isReader(config),
                 Rosters.mayJoin(config),
                 config.getString("ringfence.activation").equals("manual"),
-                skipsSnapshots(config, view.snapshots()),
+                skipsSnapshots(config, snapshots),
                 heapFullPercent(config),
                 budgetBytes(config, Runtime.getRuntime().maxMemory()),
                 config.getBytes(GuestConfig.FRAME),
-                branch(() -> election(config, view.leader())),
-                branch(() -> new Groups(config)),
-                branch(() -> SizeSetting.of(config, "ringfence.outbox.size")),
-                branch(() -> config.getBoolean("ringfence.check-keys")),
-                branch(() -> config.getString("ringfence.zone")),
-                branch(() -> config.getDuration("ringfence.session-lock.wait")));
-    }
-
-    private static <T> Supplier<T> branch(Supplier<T> reader) {
-        try {
-            T value = reader.get();
-            return () -> value;
-        } catch (ConfigException | IllegalArgumentException e) {
-            return reader; // It throws again for the part that uses the branch.
-        }
+                election(config, leader),
+                new Groups(config),
+                SizeSetting.of(config, "ringfence.outbox.size"),
+                config.getBoolean("ringfence.check-keys"),
+                config.getString("ringfence.zone"),
+                config.getDuration("ringfence.session-lock.wait"));
     }
 
     /**
      * The staggered election timeouts. The silence is at least the election timeout: for that long,
      * replicas say in pre-vote responses that the leader is alive, so a campaign would fail.
      */
-    public static Candidacy.Times election(Config config, LeaderSettings leader) {
+    private static Candidacy.Times election(Config config, LeaderSettings leader) {
         long silence = config.getDuration("ringfence.leader.silence").toMillis();
         long election = leader.electionTimeoutMillis();
         return new Candidacy.Times(
                 Math.max(silence, election), TURN_MILLIS, election, leader.backoffMillis());
+    }
+
+    /** How long a replica counts its leader as alive. */
+    public Follower.Times times() {
+        return new Follower.Times(leader.electionTimeoutMillis(), readLease.toMillis());
+    }
+
+    private static LeaderSettings leader(Config leader) {
+        return new LeaderSettings(
+                leader.getDuration("election-timeout").toMillis(),
+                leader.getDuration("check-quorum").toMillis(),
+                leader.getDuration("heartbeat").toMillis(),
+                leader.getDuration("retransmit").toMillis(),
+                leader.getDuration("backoff").toMillis(),
+                leader.getInt("batch-entries"),
+                bytes(leader, "batch-size"),
+                leader.getInt("window"),
+                leader.getInt("pending-entries"),
+                bytes(leader, "pending-size"),
+                bytes(leader, "command-size"));
+    }
+
+    private static SnapshotSettings snapshots(Config snapshots) {
+        return new SnapshotSettings(
+                snapshots.getLong("every-entries"),
+                snapshots.getBytes("every-size"),
+                snapshots.getLong("fingerprint-every-entries"),
+                snapshots.getInt("tail-entries"),
+                bytes(snapshots, "tail-size"),
+                snapshots.getBytes("held-size"),
+                snapshots.getInt("pieces-in-flight"),
+                snapshots.getDuration("retransmit").toMillis());
+    }
+
+    private static SessionLimits sessions(Config sessions) {
+        return new SessionLimits(
+                sessions.getDuration("time-to-live").toMillis(),
+                sessions.getInt("open"),
+                sessions.getInt("replies"),
+                sessions.getBytes("replies-size"));
+    }
+
+    private static int bytes(Config config, String path) {
+        return Math.toIntExact(config.getBytes(path));
     }
 
     private static boolean skipsSnapshots(Config config, SnapshotSettings snapshots) {
