@@ -139,11 +139,11 @@ class ReleaseChecks {
     data class Reply(val ok: Boolean = true, val id: String)
     data class LaterReply(val ok: Boolean = true, val id: String, val left: Int = 5)
 
-    fun aReplyOfFormat4HasAllFieldsThatItsWriterKnows() {
+    fun aReplyOfAReplicaHasAllFieldsThatItsWriterKnows() {
         val node = JsonCodec.of(Id::class.java, Reply::class.java)
         val client = JsonCodec.of(Id::class.java, LaterReply::class.java)
-        val before = MachineFormats.`in`(3, node).encodeReply(Reply(false, "a"), 1)
-        val whole = MachineFormats.`in`(4, node).encodeReply(Reply(false, "a"), 1)
+        val before = node.encodeReply(Reply(false, "a"), 1)
+        val whole = MachineFormats.ofReplica(node).encodeReply(Reply(false, "a"), 1)
         assertThat(String(before)).isEqualTo("""{"id":"a"}""")
         assertThat(String(whole)).isEqualTo("""{"id":"a","ok":false} """)
         assertThat(client.decodeReply(before).ok).isFalse()
@@ -162,11 +162,11 @@ class ReleaseChecks {
         val stored = MachineFormats.types(Replying(Reply::class.java)).shape()
         fun <R : Any> node(type: Class<R>): JsonCommands<Id, R> {
             val missing = MachineFormats.types(Replying(type)).missingFields(stored)
-            return MachineFormats.json(MachineFormats.with({ missing }, Replying(type)).codec()).`in`(4)
+            return MachineFormats.json(MachineFormats.ofReplica(MachineFormats.with({ missing }, Replying(type)).codec()))
         }
         val later = node(LaterReply::class.java)
-        val bytes = node(Reply::class.java).remembered(Reply(false, "a"), 1)
-        assertThat(later.remembered(LaterReply(false, "a"), 1)).isEqualTo(bytes)
+        val bytes = node(Reply::class.java).remembered(Reply(false, "a"))
+        assertThat(later.remembered(LaterReply(false, "a"))).isEqualTo(bytes)
         assertThat(later.forClient(Payload.wrap(bytes)).utf8()).isEqualTo("""{"id":"a","left":5,"ok":false} """)
     }
 
