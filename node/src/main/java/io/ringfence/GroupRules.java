@@ -51,7 +51,6 @@ public record GroupRules(
      *
      * @param nodes the replicas of the placement table, which report the release of each node
      * @param data the replicas of the partitions. Before data format 4 only they know the version
-     * @hidden
      */
     public static GroupRules of(List<ReplicaStatus> nodes, List<ReplicaStatus> data) {
         List<ReplicaStatus> all = Stream.concat(nodes.stream(), data.stream()).toList();

@@ -48,11 +48,7 @@ public record OutboxStatus(
         long deadLetters,
         Optional<Long> refilled,
         long refusedRows) {
-    /**
-     * Precedes the name of a table.
-     *
-     * @hidden
-     */
+    /** Precedes the name of a table in the name of its status. */
     public static final String TABLE = "table.";
 
     /**

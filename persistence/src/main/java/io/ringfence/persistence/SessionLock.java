@@ -2,6 +2,7 @@ package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
 import io.ringfence.api.internal.DaemonThreads;
+import io.ringfence.api.internal.Facade;
 import io.ringfence.persistence.jdbc.Deadline;
 import io.ringfence.persistence.journal.AdvisoryLockConnection;
 import io.ringfence.persistence.journal.AdvisoryLockConnection.Holder;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>One object is one session. Once the lock is lost, all later operations fail. Safe for use by
  * any thread.
  */
-public final class SessionLock implements Ownership, AutoCloseable, ChunkConnections.LockSession {
+public final class SessionLock extends Facade<ChunkConnections.LockSession>
+        implements Ownership, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionLock.class);
     private static final String SECTION = "ringfence.session-lock";
 
@@ -187,13 +189,17 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
         return lost.minimalCompletionStage();
     }
 
+    @Override
+    protected ChunkConnections.LockSession internals() {
+        return this::run;
+    }
+
     /**
      * Runs the work in the session that holds the lock, and waits for it.
      *
      * @throws ChunkFailure.Unavailable if the work failed, or its outcome is unknown
      */
-    @Override
-    public <T> T run(String doing, ChunkConnections.Work<T> work) {
+    private <T> T run(String doing, ChunkConnections.Work<T> work) {
         synchronized (session) {
             try {
                 return session.run(work);

@@ -2,10 +2,14 @@ package io.ringfence.persistence.snapshot;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.ringfence.api.internal.DaemonThreads;
+import io.ringfence.api.internal.Facade;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
+import io.ringfence.persistence.Ownership;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,6 +30,13 @@ public final class ChunkConnections implements AutoCloseable {
     /** A lock whose own connection can run work, which then takes effect only while it is held. */
     public interface LockSession {
         <T> T run(String doing, Work<T> work);
+
+        /** Empty for an ownership that is not a lock in the database. */
+        static Optional<LockSession> of(Ownership ownership) {
+            return ownership instanceof Facade<?> lock
+                    ? Optional.of((LockSession) Internals.of(lock))
+                    : Optional.empty();
+        }
     }
 
     private final Database database;

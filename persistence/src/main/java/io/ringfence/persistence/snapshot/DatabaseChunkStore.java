@@ -98,9 +98,9 @@ public final class DatabaseChunkStore implements ChunkStore {
             Runnable onClose) {
         ChunkSql sql = new ChunkSql(persistenceId, true);
         long claim =
-                ownership instanceof ChunkConnections.LockSession lock
-                        ? lock.run(CLAIMING, sql::claim)
-                        : connections.runHere(CLAIMING, sql::claim);
+                ChunkConnections.LockSession.of(ownership)
+                        .map(lock -> lock.run(CLAIMING, sql::claim))
+                        .orElseGet(() -> connections.runHere(CLAIMING, sql::claim));
         return new DatabaseChunkStore(sql, connections, claim, onClose);
     }
 

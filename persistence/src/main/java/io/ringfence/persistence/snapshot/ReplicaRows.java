@@ -126,9 +126,8 @@ public record ReplicaRows(Database database) {
             Object[] ids = Collections.nCopies(4, persistenceId).toArray();
             List<String> files = texts(connection, DELETE, ids);
             // The lock's own session must stay free, because every response waits for it.
-            if (ownership instanceof ChunkConnections.LockSession lock) {
-                lock.run(doing, session -> Sql.finds(session, "SELECT 1"));
-            }
+            ChunkConnections.LockSession.of(ownership)
+                    .ifPresent(lock -> lock.run(doing, session -> Sql.finds(session, "SELECT 1")));
             connection.commit();
             new ChunkFiles(database.files()).remove(files);
         } catch (SQLException e) {

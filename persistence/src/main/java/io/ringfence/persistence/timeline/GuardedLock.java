@@ -1,5 +1,7 @@
 package io.ringfence.persistence.timeline;
 
+import io.ringfence.api.internal.Facade;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.fence.internal.Sql;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
@@ -22,8 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * The lock on a node's replicas, with the timeline of its session, which never changes. The
  * database also keeps a stamp of each replica's timeline, for a node with a new data directory.
  */
-public final class GuardedLock
-        implements Ownership, ChunkConnections.LockSession, JournalGuard.Source {
+public final class GuardedLock extends Facade<ChunkConnections.LockSession>
+        implements Ownership, JournalGuard.Source {
     /** A stamp is a row among the claims, so that earlier releases can still open the tables. */
     private static final String STAMP_PREFIX = "timeline|";
 
@@ -63,8 +65,8 @@ public final class GuardedLock
         this.marks = marks;
         this.tables = StoreIdentity.of(database).tablesCreated().orElse("");
         try {
-            this.timeline = lock.run("reading the timeline", Timeline::of);
-            this.stamps = lock.run("reading the timeline", GuardedLock::stamps);
+            this.timeline = internals().run("reading the timeline", Timeline::of);
+            this.stamps = internals().run("reading the timeline", GuardedLock::stamps);
         } catch (ChunkFailure.Unavailable e) {
             throw new StartupException(e.getMessage(), e);
         }
@@ -91,8 +93,8 @@ public final class GuardedLock
     }
 
     @Override
-    public <T> T run(String doing, ChunkConnections.Work<T> work) {
-        return lock.run(doing, work);
+    protected ChunkConnections.LockSession internals() {
+        return Internals.of(lock);
     }
 
     @Override
@@ -102,7 +104,9 @@ public final class GuardedLock
 
     /** Like {@link JournalGuard#loss}, for the state of a stopped replica. Blocks. */
     public Optional<String> loss(String persistenceId, ReplicaState state) {
-        long event = lock.run("reading the journal", session -> lastEvent(session, persistenceId));
+        long event =
+                internals()
+                        .run("reading the journal", session -> lastEvent(session, persistenceId));
         return guard(persistenceId).loss(state, event);
     }
 
@@ -144,7 +148,7 @@ public final class GuardedLock
 
         private synchronized boolean record(int replay, Mark mark) {
             if (replay != replays) return false;
-            if (!stamped && !hasStamp()) lock.run("recording the timeline", this::stamp);
+            if (!stamped && !hasStamp()) internals().run("recording the timeline", this::stamp);
             stamped = true;
             return marks.advance(id, mark);
         }
