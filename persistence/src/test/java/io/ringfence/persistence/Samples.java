@@ -568,7 +568,7 @@ public final class Samples {
                 new Local.GroupRelease(2, 4, DataFormatSamples.SHAPE, List.of("r3")),
                 new Local.Promote(),
                 new Local.Propose(1, Payload.utf8("x")),
-                new Local.OpenSession(1, LIMITS, false),
+                new Local.OpenSession(1, LIMITS),
                 new Local.CloseSession(1, EntryId.of(7, 42)),
                 new Local.LeaseRead(2, 3, 4),
                 new Local.EndLease(),

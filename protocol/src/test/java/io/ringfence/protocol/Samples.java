@@ -138,7 +138,7 @@ public final class Samples {
         messages.add(new Local.Start("r2i1"));
         messages.add(new Local.Tick(10, 20, 30));
         messages.add(new Local.Propose(1, Payload.utf8("x")));
-        messages.add(new Local.OpenSession(9, new SessionLimits(1_000, 2, 3, 4), false));
+        messages.add(new Local.OpenSession(9, new SessionLimits(1_000, 2, 3, 4)));
         messages.add(new Local.CloseSession(9, EntryId.of(1, 2)));
         messages.add(new MachineMessage.StateTaken(id("1/2"), SpeculativeState.COMMANDS));
         messages.add(new MachineMessage.Halted(id("1/2"), "it needs a later release"));

@@ -247,7 +247,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeaderManagerMess
         if (lastLeader.filter(other::equals).isEmpty() || localLeader.equals(lastLeader)) {
             return this;
         }
-        return decide(new ManagerMessage.RemoteLeaderStopped(true));
+        return decide(new ManagerMessage.RemoteLeaderStopped());
     }
 
     private Behavior<LeaderManagerMessage> onLocalLeaderStopped() {

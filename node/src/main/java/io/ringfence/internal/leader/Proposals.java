@@ -36,7 +36,7 @@ final class Proposals {
             return MembersFormat.change(number, m.payload());
         }
         if (operation instanceof Operation.OpenSession) {
-            return new Local.OpenSession(number, shared.settings().sessions(), true);
+            return new Local.OpenSession(number, shared.settings().sessions());
         }
         if (operation instanceof Operation.CloseSession m) {
             return new Local.CloseSession(number, m.id());

@@ -31,7 +31,7 @@ final class LeaderAdmission {
     }
 
     void onOpenSession(LeaderStep step, OpenSession m) {
-        propose(step, m.request(), new Content.OpenSession(m.limits(), m.evictsIdle()));
+        propose(step, m.request(), new Content.OpenSession(m.limits(), true));
     }
 
     void onCloseSession(LeaderStep step, CloseSession m) {

@@ -23,12 +23,8 @@ public sealed interface ManagerMessage {
     /** The node of another replica has joined the cluster. */
     record NodeJoined() implements ManagerMessage {}
 
-    /**
-     * The leader that was discovered last has stopped, on another node.
-     *
-     * @param namesSuccessor false for the leaders of releases without leadership transfer
-     */
-    record RemoteLeaderStopped(boolean namesSuccessor) implements ManagerMessage {}
+    /** The leader that was discovered last has stopped, on another node. */
+    record RemoteLeaderStopped() implements ManagerMessage {}
 
     /** The leader on this node has stopped. */
     record LocalLeaderStopped() implements ManagerMessage {}

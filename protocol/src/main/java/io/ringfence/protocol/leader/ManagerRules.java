@@ -64,7 +64,7 @@ public record ManagerRules(
         else if (message instanceof ManagerMessage.LeaderDiscovered m) onDiscovered(step, m);
         else if (message instanceof ManagerMessage.NodeLost m) onNodeLost(step, m.replica());
         else if (message instanceof ManagerMessage.NodeJoined) onNodeJoined(step);
-        else if (message instanceof ManagerMessage.RemoteLeaderStopped m) onRemoteStopped(step, m);
+        else if (message instanceof ManagerMessage.RemoteLeaderStopped) onRemoteStopped(step);
         else if (message instanceof ManagerMessage.LocalLeaderStopped) onLocalStopped(step);
         else if (message instanceof ManagerMessage.ReplicaUnhealthy) onUnhealthy(step);
         else if (message instanceof ManagerMessage.TakeOver m) onTakeOver(step, m.from());
@@ -186,12 +186,11 @@ public record ManagerRules(
         step.draft().candidacy(step.draft().candidacy().map(Candidacy::joined));
     }
 
-    private void onRemoteStopped(Step step, ManagerMessage.RemoteLeaderStopped m) {
+    private void onRemoteStopped(Step step) {
         ManagerStateBuilder draft = step.draft();
         long now = step.now();
         draft.lastLeaderStatus(LeaderStatus.STOPPED);
-        draft.candidacy(
-                draft.candidacy().map(c -> m.namesSuccessor() ? c.stopped(now) : c.lost(now)));
+        draft.candidacy(draft.candidacy().map(c -> c.stopped(now)));
         onCheck(step);
     }
 

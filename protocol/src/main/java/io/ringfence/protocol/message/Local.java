@@ -12,7 +12,6 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.ChunkRanges;
-import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.List;
 import java.util.Optional;
@@ -50,12 +49,8 @@ public sealed interface Local extends Message {
         }
     }
 
-    /**
-     * To a leader: append the opening of a session with those limits.
-     *
-     * @param evictsIdle see {@link Content.OpenSession}. Set only if every replica supports it
-     */
-    record OpenSession(long request, SessionLimits limits, boolean evictsIdle) implements Local {}
+    /** To a leader: append the opening of a session with those limits. */
+    record OpenSession(long request, SessionLimits limits) implements Local {}
 
     /** To a leader: close a session. Sent only if every replica supports such entries. */
     record CloseSession(long request, EntryId session) implements Local {}

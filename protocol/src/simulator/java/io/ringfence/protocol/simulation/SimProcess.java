@@ -129,7 +129,7 @@ final class SimProcess {
     }
 
     private void onTerminated(Leader stopped) {
-        if (stopped == watched) decide(new ManagerMessage.RemoteLeaderStopped(true));
+        if (stopped == watched) decide(new ManagerMessage.RemoteLeaderStopped());
     }
 
     // The cluster.

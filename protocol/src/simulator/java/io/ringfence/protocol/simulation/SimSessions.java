@@ -132,7 +132,7 @@ final class SimSessions {
      * @param payload differs each time, to give the machines of {@link SimulatedGroup} more input
      */
     Local next(long request, Payload payload) {
-        if (session.isEmpty()) return new Local.OpenSession(request, LIMITS, true);
+        if (session.isEmpty()) return new Local.OpenSession(request, LIMITS);
         if (sequence > COMMANDS) return new Local.CloseSession(request, session.get());
         InSession command = new InSession(session.get(), sequence, sequence);
         return new Local.Propose(request, payload, Optional.of(command));

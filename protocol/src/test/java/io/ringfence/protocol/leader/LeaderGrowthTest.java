@@ -79,7 +79,7 @@ class LeaderGrowthTest {
 
         group.leader.on(
                 List.of(
-                        new Local.OpenSession(1, LIMITS, true),
+                        new Local.OpenSession(1, LIMITS),
                         new Local.CloseSession(2, SESSION),
                         new Local.MarkSnapshot(3),
                         new Local.Read(4)));
@@ -90,7 +90,7 @@ class LeaderGrowthTest {
 
     @Test
     void aSessionGivesARetryItsAnswerAndForgetsARejectedCommand() {
-        group.leader.on(new Local.OpenSession(1, LIMITS, true));
+        group.leader.on(new Local.OpenSession(1, LIMITS));
         EntryId session = group.last().id();
         group.leader.on(command(session, 1)).heap(R1, HeapLevel.FULL);
 

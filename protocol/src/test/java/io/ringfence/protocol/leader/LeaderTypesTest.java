@@ -43,7 +43,7 @@ class LeaderTypesTest {
 
     @Test
     void aCommandThatWaitsLeavesNoEntryAndNoTraceInItsSession() {
-        group.leader.on(new Local.OpenSession(90, new SessionLimits(60_000, 2, 3, 1_000), false));
+        group.leader.on(new Local.OpenSession(90, new SessionLimits(60_000, 2, 3, 1_000)));
         Optional<InSession> first = Optional.of(new InSession(group.last().id(), 1, 1));
         Replication before = group.leader.replication();
 

@@ -72,18 +72,12 @@ class ManagerRulesTest {
 
     @Test
     void aStoppedLeadersSuccessorHasAnElectionTimeout() {
-        assertThat(on(new RemoteLeaderStopped(true)))
+        assertThat(on(new RemoteLeaderStopped()))
                 .containsExactly(new ReportLost(R2), new CheckIn(TICK_MILLIS));
         nowMillis += TIMES.election() - 1;
         assertThat(on(new Check())).noneMatch(StartLeader.class::isInstance);
         nowMillis++;
         assertThat(on(new Check())).contains(new StartLeader(Optional.of(L2), Optional.empty()));
-    }
-
-    @Test
-    void aLeaderOfAnEarlierReleaseHasNoSuccessorToWaitFor() {
-        assertThat(on(new RemoteLeaderStopped(false)))
-                .contains(new StartLeader(Optional.of(L2), Optional.empty()));
     }
 
     @Test
