@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public class TestHosts implements AutoCloseable {
     private final Path root;
     private final Config settings;
-    private final Map<String, String> addresses = new ConcurrentHashMap<>();
+    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<String, ReplicaHost<?, ?>> hosts = new ConcurrentSkipListMap<>();
     private volatile List<String> seedNodes;
 
@@ -71,8 +71,13 @@ public class TestHosts implements AutoCloseable {
         return setup.overrides().getString("ringfence.replica");
     }
 
-    public String address(String node) {
-        return addresses.computeIfAbsent(node, any -> "127.0.0.1:" + TestPorts.free());
+    /** The port of that node, or of any other member that needs the same port again. */
+    public int port(String node) {
+        return ports.computeIfAbsent(node, any -> TestPorts.free());
+    }
+
+    private String address(String node) {
+        return "127.0.0.1:" + port(node);
     }
 
     /** The value of {@code akka.cluster.seed-nodes} for a member of this cluster. */

@@ -14,8 +14,7 @@ import io.ringfence.Group;
 import io.ringfence.ReadModel;
 import io.ringfence.Registration;
 import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
@@ -52,6 +51,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,8 +67,7 @@ class RepartitionTest {
     @TempDir Path root;
 
     private final Terminal terminal = new Terminal();
-    private final String address = "127.0.0.1:" + TestPorts.free();
-    private final List<String> seeds = new ArrayList<>(List.of(address));
+    private TestHosts hosts;
     private final List<String> expected = new ArrayList<>();
     private final Set<String> eventKeys = ConcurrentHashMap.newKeySet();
     private volatile boolean failing;
@@ -86,6 +85,11 @@ class RepartitionTest {
     @AfterAll
     static void stopTheReadModel() {
         model.close();
+    }
+
+    @BeforeEach
+    void plan() {
+        hosts = new TestHosts(root, TestSettings.INSPECTED, List.of("r1"));
     }
 
     @AfterEach
@@ -212,14 +216,14 @@ class RepartitionTest {
 
     private void aServiceThatOutlivesTheNodeNeverReadsFromTheWrongPartition(int partitions)
             throws Exception {
-        int port = TestPorts.free();
+        int port = hosts.port("service");
         Config own =
                 ConfigFactory.parseMap(
                         Map.of(
                                 "akka.remote.artery.canonical.port",
                                 port,
                                 "akka.cluster.seed-nodes",
-                                List.of("akka://ringfence@" + address)));
+                                hosts.seeds()));
         ActorSystem<Void> service =
                 ActorSystem.create(
                         Behaviors.empty(),
@@ -230,7 +234,7 @@ class RepartitionTest {
             var orders = RingfenceClient.get(service).entities("shop", new Order());
             assertThat(done(orders.count("", TIMEOUT))).isEqualTo(ORDERS);
             done(stock.submit(new Stock.Add("a1", 0), TIMEOUT));
-            seeds.add(0, "127.0.0.1:" + port);
+            hosts.seedWith("service", "r1");
             change(partitions);
             List<Long> counted = new ArrayList<>();
             await(() -> counted.add(done(orders.count("", TIMEOUT))));
@@ -246,7 +250,7 @@ class RepartitionTest {
                 }
             }
         } finally {
-            seeds.remove("127.0.0.1:" + port);
+            hosts.seedWith("r1");
             CoordinatedShutdown.get(service)
                     .runAll(CoordinatedShutdown.unknownReason())
                     .toCompletableFuture()
@@ -332,7 +336,7 @@ class RepartitionTest {
     private void start(int partitions) throws IOException, InterruptedException {
         Group<?, ?, ?> group = Shop.group().withPartitions(partitions).withVoters("r1");
         host =
-                ReplicaSetup.of(group, root.resolve("data" + generation))
+                hosts.setup("r1", group, root.resolve("data" + generation))
                         .withOutbox(
                                 group,
                                 EntityOutbox.jdbc(
@@ -341,9 +345,6 @@ class RepartitionTest {
                                 group,
                                 StateTable.of("stock", Stock.class, model.source())
                                         .withHistory(Duration.ofDays(1)))
-                        .withOverrides(TestSettings.INSPECTED)
-                        .withNode("r1", address)
-                        .withSeeds(seeds.toArray(String[]::new))
                         .start();
         http = OperatorHttp.start(host, "127.0.0.1", 0);
     }

@@ -11,8 +11,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.Group;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.TestPorts;
+import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.app.internal.support.Exit;
@@ -85,21 +84,15 @@ class SecretsTest {
 
     @Test
     void oneSettingProtectsBothPortsOfAnEmbeddedNode() throws Exception {
-        int port = TestPorts.free();
+
         Config secrets = ConfigFactory.parseMap(Map.of("ringfence.secrets-dir", node.toString()));
-        Config seeds =
-                ConfigFactory.parseMap(
-                        Map.of(
-                                "akka.cluster.seed-nodes",
-                                List.of("akka://ringfence@127.0.0.1:" + port)));
+        TestHosts hosts =
+                new TestHosts(root, secrets.withFallback(TestSettings.REPLICA), List.of("r1"));
+        Config seeds = ConfigFactory.parseMap(Map.of("akka.cluster.seed-nodes", hosts.seeds()));
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1");
         var setup =
-                ReplicaSetup.of(
-                                Group.of("counter", AtomicCounter.machine()).withVoters("r1"),
-                                root.resolve("data"))
-                        .withOverrides(
-                                secrets.withFallback(seeds).withFallback(TestSettings.REPLICA))
-                        .withNode("r1", "127.0.0.1:" + port)
+                hosts.setup("r1", group, root.resolve("data"))
                         .withMetrics(meters)
                         .withoutShutdownHook();
         Config ofService = secrets.withFallback(seeds).withFallback(TestSettings.service("till"));
@@ -109,7 +102,7 @@ class SecretsTest {
             var counter =
                     RingfenceClient.get(service.system).group("counter", AtomicCounter.codec());
             done(counter.session().submit(new CounterCommand.Add(1), TIMEOUT));
-            assertThatThrownBy(() -> handshakeWithoutACertificate(port))
+            assertThatThrownBy(() -> handshakeWithoutACertificate(hosts.port("r1")))
                     .isInstanceOf(IOException.class);
 
             Map<String, String> url = Map.of("RINGFENCE_URL", "https://localhost:" + http.port());
