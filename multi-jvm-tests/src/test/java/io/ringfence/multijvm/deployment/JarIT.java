@@ -45,9 +45,7 @@ class JarIT {
     void theConfigurationOfEveryPartIsInIt(String path) throws IOException {
         URL[] jar = {JAR.toUri().toURL()};
         try (URLClassLoader parts = new URLClassLoader(jar, null)) {
-            assertThat(
-                            com.typesafe.config.ConfigFactory.parseURL(
-                                    parts.getResource("reference.conf")))
+            assertThat(com.typesafe.config.ConfigFactory.parseResources(parts, "reference.conf"))
                     .matches(config -> config.hasPath(path), "has " + path);
         }
     }
