@@ -40,7 +40,6 @@ final class SettingNames {
                     "properties",
                     "settings");
 
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(ringfence\\.[^}]+)}");
     private static final Pattern LITERAL = Pattern.compile("\"([^\"\\n]+)\"");
 
     private SettingNames() {}
@@ -73,25 +72,11 @@ final class SettingNames {
     static List<String> unread(List<String> settings) {
         Set<String> words = new TreeSet<>();
         for (Path module : MODULES) words.addAll(wordsBelow(module.resolve("java")));
-        for (Path module : MODULES) words.addAll(wordsReferredTo(module.resolve("resources")));
         return settings.stream()
                 .map(line -> line.substring(0, line.indexOf(" = ")))
                 .filter(path -> path.startsWith("ringfence."))
                 .filter(path -> !words.containsAll(ownPartsOf(path)))
                 .toList();
-    }
-
-    /** An earlier name is read where the later one has it as its default. */
-    private static Set<String> wordsReferredTo(Path resources) {
-        try {
-            return REFERENCE
-                    .matcher(Files.readString(resources.resolve("reference.conf")))
-                    .results()
-                    .flatMap(reference -> Stream.of(reference.group(1).split("\\.")))
-                    .collect(toCollection(TreeSet::new));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static List<String> ownPartsOf(String path) {
