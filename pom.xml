@@ -89,7 +89,6 @@
         <assertj.version>3.27.7</assertj.version>
         <bouncycastle.version>1.84</bouncycastle.version>
         <httpclient.version>5.6.5</httpclient.version>
-        <japicmp.version>0.27.0</japicmp.version>
         <archunit.version>1.4.2</archunit.version>
         <!-- The last that runs on Java 17. -->
         <google-java-format.version>1.28.0</google-java-format.version>
@@ -253,11 +252,6 @@
                 <groupId>com.tngtech.archunit</groupId>
                 <artifactId>archunit</artifactId>
                 <version>${archunit.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.github.siom79.japicmp</groupId>
-                <artifactId>japicmp</artifactId>
-                <version>${japicmp.version}</version>
             </dependency>
         </dependencies>
     </dependencyManagement>

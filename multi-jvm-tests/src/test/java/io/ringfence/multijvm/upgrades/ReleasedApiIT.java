@@ -2,166 +2,202 @@ package io.ringfence.multijvm.upgrades;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.source.util.JavacTask;
+import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.BuildsAhead;
-import japicmp.cmp.JApiCmpArchive;
-import japicmp.cmp.JarArchiveComparator;
-import japicmp.cmp.JarArchiveComparatorOptions;
-import japicmp.config.Options;
-import japicmp.filter.ClassFilter;
-import japicmp.model.AccessModifier;
-import japicmp.model.JApiClass;
-import japicmp.model.JApiMethod;
-import japicmp.output.OutputFilter;
-import japicmp.output.stdout.StdoutOutputGenerator;
-import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javassist.ClassPool;
-import javassist.CtClass;
-import javassist.CtMethod;
-import javassist.Modifier;
-import javassist.NotFoundException;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
+import javax.lang.model.element.TypeElement;
+import javax.lang.model.util.Elements;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that were written for the release still compile and link, as checked by japicmp. */
+/**
+ * The types and members that the manual of the last release shows still exist, with their
+ * signatures. A member counts as shown if one page or example names both it and its type. Programs
+ * are recompiled, so a member may move to a supertype, and a record may become a class.
+ */
 class ReleasedApiIT {
-    private static final Path TODAY = Path.of("..");
+    private static final String TODAY = System.getProperty("java.class.path");
 
-    private static final Pattern INTERNAL =
-            Pattern.compile(
-                    ".*\\.(internal|proto)(\\..*)?|io\\.ringfence\\.(protocol|persistence)\\..*");
-
-    /** These are in internal packages, but appear in the signatures of released methods. */
-    private static final Set<String> EXPOSED =
-            Set.of(
-                    "io.ringfence.internal.runtime.HostPort",
-                    "io.ringfence.persistence.snapshot.ChunkConnections$Work");
-
-    /** The release marks these as {@code @hidden}, which their class files do not show. */
-    private static final Set<String> HIDDEN =
-            Set.of("io.ringfence.http.Token.doubtfulLine()", "io.ringfence.http.Token.readAgain()");
+    private static ReleasedManual manual;
+    private static Elements released;
+    private static List<TypeElement> shown;
 
     @BuildsAhead.Build
     static ReleasedBuild released() throws IOException {
         return ReleasedBuild.get();
     }
 
-    @Test
-    void theReleasedApiIsSourceAndBinaryCompatible() throws IOException {
-        assertThat(jars(released().root()))
-                .as("the release's jars; if one is missing, delete %s", released().root())
-                .anyMatch(jar -> jar.toString().contains("ringfence-spring-boot-starter"))
-                .anyMatch(jar -> jar.toString().contains("ringfence-testkit"));
-        assertThat(incompatibilities(jars(TODAY))).isEmpty();
+    @BeforeAll
+    static void readTheRelease() throws IOException {
+        Path root = released().root();
+        manual = new ReleasedManual(root);
+        released =
+                elements(
+                        Stream.of(
+                                        released().jar(),
+                                        root.resolve("testkit/target/classes"),
+                                        root.resolve("spring-boot-starter/target/classes"))
+                                .map(Path::toString)
+                                .collect(Collectors.joining(File.pathSeparator)));
+        shown =
+                manual.types().stream()
+                        .map(released::getTypeElement)
+                        .filter(ReleasedApiIT::isApi)
+                        .toList();
     }
 
     @Test
-    void removedTypesAndMethodsAreReported(@TempDir Path directory) throws Exception {
-        List<JApiCmpArchive> fewer = new ArrayList<>();
-        for (JApiCmpArchive each : jars(TODAY)) {
-            Path jar = each.getFile().orElseThrow().toPath();
-            if (!jar.getFileName().toString().startsWith("ringfence-api-")) continue;
-            Path copy = Files.copy(jar, directory.resolve("api.jar"));
-            removeRetired(copy);
-            fewer.add(new JApiCmpArchive(copy.toFile(), "n.a."));
+    void whatTheManualShowsStillExists() {
+        assertThat(shown)
+                .map(type -> type.getSimpleName().toString())
+                .contains(
+                        "Entity", "ReplicaHost", "MachineCheck", "RegistryClient", "OperatorHttp");
+        assertThat(changes(TODAY)).isEmpty();
+    }
+
+    @Test
+    void aRemovedMethodAndANewAbstractOneAreReported(@TempDir Path directory) throws IOException {
+        String source = "package io.ringfence.entity; public interface Entity { void added(); }";
+        Path file = Files.writeString(directory.resolve("Entity.java"), source);
+        Path classes = Application.compile("changed-api", released().jar(), List.of(file));
+        assertThat(changes(classes + File.pathSeparator + TODAY))
+                .contains(
+                        "io.ringfence.entity.Entity lacks String name()",
+                        "io.ringfence.entity.Entity requires void added()");
+    }
+
+    private static List<String> changes(String classPath) {
+        Elements today = elements(classPath);
+        List<String> changes = new ArrayList<>();
+        for (TypeElement type : shown) {
+            compare(type, manual.hidden(type.toString()), today, changes);
         }
-        assertThat(incompatibilities(fewer))
-                .contains("io.ringfence.PartitionStatus", "retired()")
-                .contains("io.ringfence.api.", "io.ringfence.app.", "io.ringfence.testkit.");
+        return changes;
     }
 
-    private static void removeRetired(Path apiJar) throws Exception {
-        try (FileSystem jar = FileSystems.newFileSystem(apiJar)) {
-            Path file = jar.getPath("io/ringfence/api/StateMachine.class");
-            CtClass type =
-                    new ClassPool().makeClass(new ByteArrayInputStream(Files.readAllBytes(file)));
-            type.removeMethod(type.getDeclaredMethod("retired"));
-            Files.write(file, type.toBytecode());
+    private static void compare(
+            TypeElement type, Set<String> hidden, Elements today, List<String> changes) {
+        TypeElement now = today.getTypeElement(type.toString());
+        if (now == null || !now.getModifiers().contains(Modifier.PUBLIC)) {
+            changes.add(type + " is gone");
+            return;
         }
-    }
-
-    /**
-     * The report of japicmp on the incompatible classes of today's jars; empty if there are none.
-     */
-    private static String incompatibilities(List<JApiCmpArchive> today) throws IOException {
-        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
-        options.setAccessModifier(AccessModifier.PROTECTED);
-        options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-        options.setOldClassPath(List.of(released().jar().toString()));
-        options.setNewClassPath(List.of(new ReleasedBuild(TODAY).jar().toString()));
-        // The application supplies Spring, so the jar of a node does not contain it.
-        options.getIgnoreMissingClasses()
-                .setIgnoreMissingClassRegularExpression(
-                        List.of(Pattern.compile("org\\.springframework\\..*")));
-        options.getFilters().getExcludes().add((ClassFilter) ReleasedApiIT::isInternal);
-        List<JApiClass> broken =
-                new JarArchiveComparator(options).compare(jars(released().root()), today);
-        Options report = Options.newDefault();
-        report.setOutputOnlyModifications(true);
-        // This also removes the members that are neither public nor protected.
-        new OutputFilter(report).filter(broken);
-        broken.forEach(type -> type.getMethods().removeIf(ReleasedApiIT::onlyNamesABound));
-        broken.forEach(type -> type.getMethods().removeIf(ReleasedApiIT::wasHidden));
-        broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
-        if (broken.isEmpty()) return "";
-        return new StdoutOutputGenerator(report, broken).generate();
-    }
-
-    private static boolean wasHidden(JApiMethod method) {
-        return method.getOldMethod()
-                .map(CtMethod::getLongName)
-                .filter(HIDDEN::contains)
-                .isPresent();
-    }
-
-    /** In Java, {@code ? extends Object} equals {@code ?} (JLS 4.5.1), but not for japicmp. */
-    private static boolean onlyNamesABound(JApiMethod method) {
-        String before = method.getOldMethod().map(CtMethod::getGenericSignature).orElse("");
-        String now = method.getNewMethod().map(CtMethod::getGenericSignature).orElse("");
-        return method.getCompatibilityChanges().isEmpty()
-                && !before.equals(now)
-                && before.equals(now.replace("+Ljava/lang/Object;", "*"));
-    }
-
-    /** The jars of the published modules of a checkout. */
-    private static List<JApiCmpArchive> jars(Path checkout) throws IOException {
-        String name = "ringfence-[a-z-]+-[0-9.]+(-SNAPSHOT)?\\.jar";
-        try (Stream<Path> files =
-                Files.find(
-                        checkout,
-                        3,
-                        (file, attributes) ->
-                                file.getParent() != null
-                                        && file.getParent().endsWith("target")
-                                        && file.getFileName().toString().matches(name))) {
-            return files.map(jar -> new JApiCmpArchive(jar.toFile(), "n.a.")).toList();
+        String name = type.getSimpleName().toString();
+        Set<String> members =
+                signatures(
+                        today.getAllMembers(now).stream()
+                                .filter(each -> each.getModifiers().contains(Modifier.PUBLIC)));
+        for (Element member : released.getAllMembers(type)) {
+            String word = member.getSimpleName().toString();
+            if (!isApi(member) || hidden.contains(word) || !manual.shows(name, word)) continue;
+            if (member instanceof ExecutableElement && !manual.showsMethod(name, word)) continue;
+            if (member instanceof TypeElement nested) {
+                if (nested.getEnclosingElement().equals(type)) {
+                    compare(nested, hidden, today, changes);
+                }
+            } else if (takesShownTypes(member) && !members.contains(signature(member))) {
+                changes.add(type + " lacks " + signature(member));
+            }
+        }
+        // The manual does not say which constructor it calls.
+        Set<String> constructors =
+                signatures(
+                        type.getEnclosedElements().stream()
+                                .filter(
+                                        each ->
+                                                each.getKind() == ElementKind.CONSTRUCTOR
+                                                        && isApi(each)));
+        if (manual.contains("\\bnew (\\w+\\.)*" + name + "[(<]")
+                && manual.shows(name, topLevel(type))
+                && !constructors.isEmpty()
+                && constructors.stream().noneMatch(members::contains)) {
+            changes.add(type + " lacks its constructor");
+        }
+        if (manual.contains("\\bimplements " + name + "\\b")) {
+            Set<String> before = required(released, type);
+            required(today, now).stream()
+                    .filter(method -> !before.contains(method))
+                    .forEach(method -> changes.add(type + " requires " + method));
         }
     }
 
-    private static boolean isInternal(CtClass type) {
-        if (EXPOSED.contains(type.getName())) return false;
-        return INTERNAL.matcher(type.getPackageName()).matches() || isInHiddenClass(type);
+    private static String topLevel(Element type) {
+        return type.getEnclosingElement() instanceof TypeElement outer
+                ? topLevel(outer)
+                : type.getSimpleName().toString();
     }
 
-    /**
-     * A public member of a package-private class is not accessible, but japicmp would compare it.
-     */
-    private static boolean isInHiddenClass(CtClass type) {
-        try {
-            CtClass outer = type.getDeclaringClass();
-            return outer != null
-                    && (!Modifier.isPublic(outer.getModifiers()) || isInHiddenClass(outer));
-        } catch (NotFoundException e) {
-            throw new AssertionError(type.getName(), e);
-        }
+    private static boolean isApi(Element element) {
+        return element != null
+                && element.getModifiers().contains(Modifier.PUBLIC)
+                && !released.isDeprecated(element);
+    }
+
+    /** No program that follows the manual calls an overload with another type of Ringfence. */
+    private static boolean takesShownTypes(Element member) {
+        if (!(member instanceof ExecutableElement method)) return true;
+        return method.getParameters().stream()
+                .map(parameter -> parameter.asType().toString())
+                .filter(type -> type.startsWith("io.ringfence."))
+                .allMatch(type -> manual.shows(simple(type)));
+    }
+
+    private static Set<String> required(Elements build, TypeElement type) {
+        return signatures(
+                build.getAllMembers(type).stream()
+                        .filter(
+                                each ->
+                                        each instanceof ExecutableElement
+                                                && each.getModifiers()
+                                                        .contains(Modifier.ABSTRACT)));
+    }
+
+    private static Set<String> signatures(Stream<? extends Element> members) {
+        return members.map(ReleasedApiIT::signature).collect(Collectors.toSet());
+    }
+
+    /** With simple names, because a program need not name the types that a method returns. */
+    private static String signature(Element member) {
+        String prefix = member.getModifiers().contains(Modifier.STATIC) ? "static " : "";
+        if (!(member instanceof ExecutableElement method)) return prefix + member.getSimpleName();
+        return method.getParameters().stream()
+                .map(parameter -> simple(parameter.asType().toString()))
+                .collect(
+                        Collectors.joining(
+                                ", ",
+                                prefix
+                                        + simple(method.getReturnType().toString())
+                                        + " "
+                                        + method.getSimpleName()
+                                        + "(",
+                                ")"));
+    }
+
+    private static String simple(String type) {
+        return type.replaceAll("<.*>", "").replace("...", "[]").replaceAll("\\w+\\.", "");
+    }
+
+    /** The compiler's view of the classes, which tolerates that Spring is missing. */
+    private static Elements elements(String classPath) {
+        List<String> options = List.of("-proc:none", "-cp", classPath);
+        return ((JavacTask)
+                        ToolProvider.getSystemJavaCompiler()
+                                .getTask(null, null, null, options, null, null))
+                .getElements();
     }
 }
