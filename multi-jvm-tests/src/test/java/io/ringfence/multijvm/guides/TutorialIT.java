@@ -6,6 +6,7 @@ import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.upgrades.ReleasedBuild;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,12 +41,23 @@ class TutorialIT {
     @Test
     @DisplayName("each file, command and output in the tutorial is correct")
     void theTutorialIsCorrect() throws IOException {
+        follow(Path.of(".."));
+    }
+
+    @Test
+    @Tag("release")
+    void theTutorialOfTheLastReleaseWorksWithThisBuild() throws IOException {
+        follow(ReleasedBuild.get().root());
+    }
+
+    private void follow(Path checkout) throws IOException {
         TutorialPage page =
                 TutorialPage.read(
-                        "tutorial.md", Map.of("2551", port(), "2552", port(), "2553", port()));
+                        checkout.resolve("docs/use/tutorial.md"),
+                        Map.of("2551", port(), "2552", port(), "2553", port()));
         TutorialProject project = new TutorialProject(root);
         project.write(page.takeFiles());
-        project.checkVersions();
+        project.checkVersions(checkout);
         assertThat(project.build(page.takeCommand()))
                 .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
         Map<String, String> nodes = new TreeMap<>();

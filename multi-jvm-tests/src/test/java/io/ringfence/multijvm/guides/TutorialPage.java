@@ -35,9 +35,13 @@ final class TutorialPage {
      * @param replaced substitutions, such as for the ports on the page
      */
     static TutorialPage read(String name, Map<String, String> replaced) {
+        return read(Path.of("../docs/use", name), replaced);
+    }
+
+    static TutorialPage read(Path file, Map<String, String> replaced) {
         TutorialPage page = new TutorialPage();
         try {
-            String text = Files.readString(Path.of("../docs/use", name));
+            String text = Files.readString(file);
             for (Map.Entry<String, String> each : replaced.entrySet()) {
                 text = text.replace(each.getKey(), each.getValue());
             }

@@ -79,14 +79,14 @@ final class TutorialProject {
                 .collect(joining());
     }
 
-    /** Asserts that the versions in the project's {@code pom.xml} match our own build. */
-    void checkVersions() throws IOException {
+    /** Asserts that the versions in the project's {@code pom.xml} match those of that checkout. */
+    void checkVersions(Path checkout) throws IOException {
         Map<String, String> named = versions(root.resolve("pom.xml"));
         assertThat(named.values().remove("1")).as("its own version is 1").isTrue();
         assertThat(named).containsKey("ringfence-bom");
         // The project's own choice.
         named.keySet().removeAll(Set.of("slf4j-simple", "junit-jupiter"));
-        assertThat(versions(Path.of("../pom.xml"))).containsAllEntriesOf(named);
+        assertThat(versions(checkout.resolve("pom.xml"))).containsAllEntriesOf(named);
     }
 
     private static Map<String, String> versions(Path pom) throws IOException {
