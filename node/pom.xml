@@ -155,7 +155,7 @@
                             <includes>
                                 <include>io/ringfence/entities/Shop*.class</include>
                                 <include>io/ringfence/internal/Contexts.class</include>
-                                <include>io/ringfence/internal/table/Rows.class</include>
+                                <include>io/ringfence/internal/replica/table/Rows.class</include>
                                 <include>io/ringfence/persistence/**</include>
                                 <include>io/ringfence/ReadModel.class</include>
                                 <include>io/ringfence/CapturedLog.class</include>

@@ -4,8 +4,8 @@ import io.ringfence.api.*
 import io.ringfence.api.internal.MachineFormats
 import io.ringfence.api.internal.codec.JsonEvents
 import io.ringfence.api.internal.codec.ReleaseTypes
-import io.ringfence.protocol.TypeShape
-import io.ringfence.protocol.types.TypeComparison
+import io.ringfence.protocol.internal.TypeShape
+import io.ringfence.protocol.internal.types.TypeComparison
 import java.math.BigDecimal
 import java.time.*
 import java.util.*

@@ -3,10 +3,10 @@ package shop
 import io.ringfence.*
 import io.ringfence.api.*
 import io.ringfence.entity.Entity
-import io.ringfence.entity.internal.EntityMachine
+import io.ringfence.internal.replica.entity.EntityMachine
 import io.ringfence.outbox.*
-import io.ringfence.protocol.TypeShape
-import io.ringfence.protocol.types.TypeComparison
+import io.ringfence.protocol.internal.TypeShape
+import io.ringfence.protocol.internal.types.TypeComparison
 import io.ringfence.table.StateTable
 import io.ringfence.testkit.*
 import java.nio.file.Path

@@ -3,9 +3,9 @@ package shop
 import com.typesafe.config.ConfigFactory
 import io.ringfence.*
 import io.ringfence.api.*
-import io.ringfence.internal.LocalGroupHandle
-import io.ringfence.internal.inspect.Listing
-import io.ringfence.internal.inspect.Page
+import io.ringfence.internal.replica.group.LocalGroupHandle
+import io.ringfence.internal.replica.inspect.Listing
+import io.ringfence.internal.replica.inspect.Page
 import io.ringfence.protocol.MemberChange
 import io.ringfence.protocol.ReplicaId
 import java.nio.file.Path

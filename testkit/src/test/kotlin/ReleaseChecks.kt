@@ -8,8 +8,8 @@ import io.ringfence.api.internal.TypeCheck
 import io.ringfence.api.internal.codec.JsonCommands
 import io.ringfence.api.internal.codec.ReleaseTypes
 import io.ringfence.protocol.Payload
-import io.ringfence.protocol.TypeShape
-import io.ringfence.protocol.types.TypeComparison
+import io.ringfence.protocol.internal.TypeShape
+import io.ringfence.protocol.internal.types.TypeComparison
 import java.math.BigDecimal
 import java.time.LocalDate
 import java.util.UUID

@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.internal.message.HeapLevel;
 import java.util.Optional;
 
 /**

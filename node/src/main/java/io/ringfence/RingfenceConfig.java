@@ -6,10 +6,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.internal.LibraryDefaults;
 import io.ringfence.api.internal.tls.ArteryTls;
-import io.ringfence.internal.config.ClusterPort;
-import io.ringfence.internal.config.ConfigValidator;
-import io.ringfence.internal.config.GuestConfig;
-import io.ringfence.internal.config.Roles;
+import io.ringfence.internal.node.validation.ClusterPort;
+import io.ringfence.internal.node.validation.ConfigValidator;
+import io.ringfence.internal.replica.config.GuestConfig;
+import io.ringfence.internal.replica.config.Roles;
 import java.util.Map;
 
 /**

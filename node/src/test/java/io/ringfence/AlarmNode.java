@@ -8,17 +8,17 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.internal.format.Feature;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A node of {@link Alarms} in this JVM. */
-final class AlarmNode extends GroupNode<Alarms.Command, Alarms.Counts> {
+public final class AlarmNode extends GroupNode<Alarms.Command, Alarms.Counts> {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 
-    final Alarms machine;
-    final MeterRegistry meters = new SimpleMeterRegistry();
+    public final Alarms machine;
+    public final MeterRegistry meters = new SimpleMeterRegistry();
     private final String replica;
     private final Disk disk;
 
@@ -38,7 +38,7 @@ final class AlarmNode extends GroupNode<Alarms.Command, Alarms.Counts> {
     }
 
     /** A group of one, which serves. */
-    static AlarmNode alone(Disk disk, String settings) {
+    public static AlarmNode alone(Disk disk, String settings) {
         AlarmNode node = new AlarmNode("r1", disk, settings, "r1");
         node.join(node);
         node.counts();
@@ -46,7 +46,7 @@ final class AlarmNode extends GroupNode<Alarms.Command, Alarms.Counts> {
     }
 
     /** A group of three, in which the first node leads. */
-    static List<AlarmNode> three(UnaryOperator<String> settingsOf) {
+    public static List<AlarmNode> three(UnaryOperator<String> settingsOf) {
         List<AlarmNode> nodes =
                 Stream.of(VOTERS)
                         .map(r -> new AlarmNode(r, Disk.empty(), settingsOf.apply(r), VOTERS))
@@ -63,37 +63,37 @@ final class AlarmNode extends GroupNode<Alarms.Command, Alarms.Counts> {
     }
 
     /** Stops this node of three, and starts another one on its disk. */
-    AlarmNode restart(String settings, AlarmNode seed) {
+    public AlarmNode restart(String settings, AlarmNode seed) {
         close();
         AlarmNode next = new AlarmNode(replica, disk, settings, VOTERS);
         next.join(seed);
         return next;
     }
 
-    Alarms.Counts counts() {
+    public Alarms.Counts counts() {
         return query(new Alarms.Read());
     }
 
-    Registration deliver(Outbox<String, Alarms.Command> outbox) {
+    public Registration deliver(Outbox<String, Alarms.Command> outbox) {
         return group().deliver(machine, outbox);
     }
 
     /** As the leader sees it. */
-    OutboxStatus outbox(String name) {
+    public OutboxStatus outbox(String name) {
         List<OutboxStatus> all = done(group().outboxes(TIMEOUT));
         assertThat(all).extracting(OutboxStatus::name).contains(name);
         return all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
     }
 
-    void awaitDelivered(String name) {
+    public void awaitDelivered(String name) {
         await(() -> assertThat(outbox(name).events()).isZero());
     }
 
-    void awaitStopped(String name, String cause) {
+    public void awaitStopped(String name, String cause) {
         await(() -> assertThat(outbox(name).stopped()).contains(cause));
     }
 
-    double gauge(String name, String outbox) {
+    public double gauge(String name, String outbox) {
         return meters.get(name).tag("outbox", outbox).gauge().value();
     }
 }

@@ -12,31 +12,32 @@ import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
 /** A state machine with timers and outboxes. Its state counts the events by their first letter. */
-final class Alarms implements EventSourced<Alarms.Counts, Alarms.Command, String, Alarms.Counts> {
-    sealed interface Command {}
+public final class Alarms
+        implements EventSourced<Alarms.Counts, Alarms.Command, String, Alarms.Counts> {
+    public sealed interface Command {}
 
     /** Schedules that many timers, whose keys start with the prefix. */
-    record Schedule(String prefix, int count, long atMillis) implements Command {}
+    public record Schedule(String prefix, int count, long atMillis) implements Command {}
 
-    record Publish(String outbox, List<String> events) implements Command {}
+    public record Publish(String outbox, List<String> events) implements Command {}
 
-    record Note(String event) implements Command {}
+    public record Note(String event) implements Command {}
 
-    record Read() implements Command {}
+    public record Read() implements Command {}
 
-    record Counts(PMap<String, Long> byLetter) {
-        long of(String letter) {
+    public record Counts(PMap<String, Long> byLetter) {
+        public long of(String letter) {
             return byLetter.getOrDefault(letter, 0L);
         }
     }
 
     /** While it is set, the timers and the notes that start with "x" throw. */
-    volatile boolean broken;
+    public volatile boolean broken;
 
     /** The times at which this node has fired timers. */
-    final Queue<Long> firedAtMillis = new ConcurrentLinkedQueue<>();
+    public final Queue<Long> firedAtMillis = new ConcurrentLinkedQueue<>();
 
-    static Publish publish(String outbox, String... events) {
+    public static Publish publish(String outbox, String... events) {
         return new Publish(outbox, List.of(events));
     }
 

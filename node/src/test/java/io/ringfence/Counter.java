@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 public record Counter(boolean brittle, UnaryOperator<Long> reading, UnaryOperator<Long> counting)
         implements StateMachine<Long, String, Long> {
     /** What {@link #wrongAt} is off by. */
-    static final long ERROR = 1_000_000;
+    public static final long ERROR = 1_000_000;
 
     public Counter() {
         this(false);
@@ -36,7 +36,7 @@ public record Counter(boolean brittle, UnaryOperator<Long> reading, UnaryOperato
     }
 
     /** A counter that diverges when it reaches that sum. */
-    static Counter wrongAt(long wrong) {
+    public static Counter wrongAt(long wrong) {
         return new Counter(
                 false, UnaryOperator.identity(), sum -> sum == wrong ? sum + ERROR : sum);
     }

@@ -5,7 +5,7 @@ import akka.serialization.Serialization;
 import akka.serialization.Serializers;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.RingfenceSerializer;
+import io.ringfence.persistence.internal.codec.RingfenceSerializer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class Disk {
     }
 
     /** A new disk with the current content of this one. */
-    synchronized Disk copy() {
+    public synchronized Disk copy() {
         Disk copy = empty();
         copy.rows.addAll(rows);
         return copy;
@@ -219,7 +219,7 @@ public final class Disk {
                 serialization.serialize(event).get());
     }
 
-    synchronized List<Row> rows(String persistenceId) {
+    public synchronized List<Row> rows(String persistenceId) {
         if (failingReads > 0) {
             failingReads--;
             throw new IllegalStateException("the disk could not be read");

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** A member with a replica of one group of any state machine. */
 public class GroupNode<C, R> extends TestMember {
-    static final String GROUP = "counter";
+    public static final String GROUP = "counter";
 
     private static final Config FREQUENT_SNAPSHOTS =
             ConfigFactory.parseString(
@@ -36,14 +36,14 @@ public class GroupNode<C, R> extends TestMember {
     }
 
     /** Starts a replica of {@link #GROUP}, with settings below {@code ringfence}. */
-    GroupNode(String replica, Disk disk, Group<?, C, R> definition, String settings) {
+    public GroupNode(String replica, Disk disk, Group<?, C, R> definition, String settings) {
         this(
                 config(replica, disk, ConfigFactory.parseString(settings).atKey("ringfence")),
                 definition);
     }
 
     /** The configuration of a replica of {@link #GROUP} that takes a snapshot every ten entries. */
-    static Config config(String replica, Disk disk, Config over) {
+    public static Config config(String replica, Disk disk, Config over) {
         return config(GROUP, replica, disk, over.withFallback(FREQUENT_SNAPSHOTS));
     }
 
@@ -66,7 +66,7 @@ public class GroupNode<C, R> extends TestMember {
         return group.submit(command, TIMEOUT).toCompletableFuture().join();
     }
 
-    Outcome<R> submit(EntryId session, long sequence, C command) {
+    public Outcome<R> submit(EntryId session, long sequence, C command) {
         InSession numbered = new InSession(session, sequence, 1);
         return group.submit(command, numbered, TIMEOUT).toCompletableFuture().join();
     }
@@ -75,7 +75,7 @@ public class GroupNode<C, R> extends TestMember {
         return done(group.query(query, TIMEOUT));
     }
 
-    EntryId openSession() {
+    public EntryId openSession() {
         return done(group.openSession(TIMEOUT)).id();
     }
 
@@ -85,7 +85,7 @@ public class GroupNode<C, R> extends TestMember {
     }
 
     /** Returns when the snapshot is stored. */
-    EntryId snapshot() {
+    public EntryId snapshot() {
         EntryId at = done(group.snapshot(TIMEOUT));
         await(() -> assertThat(status().snapshot()).isGreaterThanOrEqualTo(at));
         return at;

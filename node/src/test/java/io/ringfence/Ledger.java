@@ -61,13 +61,13 @@ public class Ledger
             PMap<String, String> notes) {}
 
     /** While it is set, a credit to an account that starts with "x" throws. */
-    volatile boolean broken;
+    public volatile boolean broken;
 
     /** Runs while a leader decides on a credit. */
-    volatile Runnable onCredit = () -> {};
+    public volatile Runnable onCredit = () -> {};
 
     /** Whether credits are published to {@link #CREDITS}. */
-    volatile boolean publishes;
+    public volatile boolean publishes;
 
     @Override
     public String key(Command command) {

@@ -11,8 +11,8 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.internal.partition.NodePartitions;
-import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.internal.node.partition.NodePartitions;
+import io.ringfence.internal.node.partition.PartitionsView;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,11 +55,11 @@ public final class LedgerHosts extends TestHosts {
         return host(node).partitioned(groups.get(node));
     }
 
-    NodePartitions<Command, Totals> partitions(String node) {
+    public NodePartitions<Command, Totals> partitions(String node) {
         return Internals.of(client(node)).current().orElseThrow();
     }
 
-    PartitionsView view(String node) {
+    public PartitionsView view(String node) {
         return partitions(node).view();
     }
 

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.CoordinatedShutdown;
 import ch.qos.logback.classic.Level;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.context.ReplicaIdentity;
+import io.ringfence.internal.replica.context.ReplicaIdentity;
+import io.ringfence.internal.replica.group.Poisoned;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 

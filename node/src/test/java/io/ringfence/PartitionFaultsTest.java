@@ -12,7 +12,7 @@ import io.ringfence.Ledger.Transfer;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.partition.Row;
+import io.ringfence.protocol.internal.partition.Row;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -43,12 +43,12 @@ public final class ReadModel implements AutoCloseable {
         return other;
     }
 
-    int port() {
+    public int port() {
         return source.getPortNumbers()[0];
     }
 
     /** Connects to that port of this machine, without negotiating encryption. */
-    PGSimpleDataSource source(int port) {
+    public PGSimpleDataSource source(int port) {
         PGSimpleDataSource other = new PGSimpleDataSource();
         other.setUrl(postgres.database().jdbcUrl());
         other.setPortNumbers(new int[] {port});
@@ -59,7 +59,7 @@ public final class ReadModel implements AutoCloseable {
     }
 
     /** Copies the events and the positions, and returns what restores them. */
-    Runnable backUp() {
+    public Runnable backUp() {
         execute(
                 """
                 DROP TABLE IF EXISTS saved_events, saved_positions;
@@ -75,7 +75,7 @@ public final class ReadModel implements AutoCloseable {
                         """);
     }
 
-    static void insert(Connection sql, List<Published<String>> events) throws SQLException {
+    public static void insert(Connection sql, List<Published<String>> events) throws SQLException {
         try (PreparedStatement insert =
                 sql.prepareStatement("INSERT INTO events (event) VALUES (?)")) {
             for (Published<String> each : events) {

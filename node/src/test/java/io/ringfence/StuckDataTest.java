@@ -9,7 +9,7 @@ import io.ringfence.StuckGroups.Bank;
 import io.ringfence.StuckGroups.Name;
 import io.ringfence.StuckGroups.Stock;
 import io.ringfence.api.Outcome;
-import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.internal.format.Feature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import io.ringfence.api.internal.Internals;
-import io.ringfence.protocol.partition.MoveRules;
-import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.internal.partition.MoveRules;
+import io.ringfence.protocol.internal.partition.Placement;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.node.runtime.HostPort;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
@@ -93,7 +93,7 @@ public class TestMember implements AutoCloseable {
         return Cluster.get(system).state().getMembers();
     }
 
-    HostPort address() {
+    public HostPort address() {
         Address address = self().address();
         return new HostPort(address.getHost().orElseThrow(), address.getPort().orElseThrow());
     }

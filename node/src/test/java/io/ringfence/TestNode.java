@@ -10,14 +10,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.runtime.HostPort;
-import io.ringfence.internal.runtime.IsolationMonitor;
-import io.ringfence.internal.runtime.NodePlace;
+import io.ringfence.internal.node.runtime.HostPort;
+import io.ringfence.internal.node.runtime.IsolationMonitor;
+import io.ringfence.internal.node.runtime.NodePlace;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.internal.values.Roster;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,19 +42,19 @@ public final class TestNode extends GroupNode<String, Long> {
     }
 
     /** Starts a node whose replica joins the group that exists. */
-    static TestNode startJoining(String replica, Disk disk, String... voters) {
+    public static TestNode startJoining(String replica, Disk disk, String... voters) {
         Config joins = ConfigFactory.parseString("ringfence.join = on");
         return start(replica, disk, new Counter(false), joins, voters);
     }
 
     /** Starts a node whose replica joins as a read-only replica. */
-    static TestNode startReading(String replica, Disk disk, String... voters) {
+    public static TestNode startReading(String replica, Disk disk, String... voters) {
         Config reads = ConfigFactory.parseString("ringfence.reader = on");
         return start(replica, disk, new Counter(false), reads, voters);
     }
 
     /** For reading that replica while no node runs it. */
-    static Config stopped(String replica, Disk disk) {
+    public static Config stopped(String replica, Disk disk) {
         return ConfigFactory.parseString("akka.actor.provider = local")
                 .withFallback(config(replica, disk, ConfigFactory.empty()));
     }
@@ -66,7 +66,7 @@ public final class TestNode extends GroupNode<String, Long> {
     }
 
     /** The monitor that decides whether this node has to leave its cluster. */
-    IsolationMonitor monitor(List<HostPort> seeds, String... voters) {
+    public IsolationMonitor monitor(List<HostPort> seeds, String... voters) {
         ReplicaId replica = ReplicaId.of(status().replica());
         NodePlace place =
                 new NodePlace(
@@ -79,12 +79,12 @@ public final class TestNode extends GroupNode<String, Long> {
     }
 
     /** Makes a membership change, which must succeed, and returns the voters. */
-    List<String> changed(MemberChange change) {
+    public List<String> changed(MemberChange change) {
         Members members = change(change, Optional.empty()).orElseThrow();
         return members.voters().keySet().stream().map(ReplicaId::name).toList();
     }
 
-    Outcome<Members> change(MemberChange change, Optional<EntryId> ifAt) {
+    public Outcome<Members> change(MemberChange change, Optional<EntryId> ifAt) {
         return group().change(change, ifAt, TIMEOUT).toCompletableFuture().join();
     }
 
@@ -95,7 +95,7 @@ public final class TestNode extends GroupNode<String, Long> {
     }
 
     /** Waits until the leader serves on this node. */
-    void awaitLeads() {
+    public void awaitLeads() {
         await(() -> assertThat(status().phase()).contains("SERVING"));
     }
 

@@ -1,7 +1,7 @@
 package io.ringfence.api;
 
-import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.internal.Describe;
 
 /**
  * A watch cannot continue, mostly because it fell behind the changes that are kept ({@code

@@ -3,8 +3,9 @@ package io.ringfence.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.GroupHandle;
-import io.ringfence.entity.internal.EntityStorage;
-import io.ringfence.entity.internal.store.EntityFiles;
+import io.ringfence.internal.replica.entity.EntityStorage;
+import io.ringfence.internal.replica.entity.store.EntityFiles;
+import io.ringfence.internal.replica.group.LocalGroupHandle;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -21,7 +21,7 @@ import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.internal.replica.Event;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -45,7 +45,7 @@ class ImportLawsTest {
 
     /** Writes to the application's database, and reads only what the replica has applied. */
     private static final DescribedPredicate<JavaClass> TABLES =
-            resideInAPackage("io.ringfence.internal.table");
+            resideInAPackage("io.ringfence.internal.replica.table");
 
     private static final DescribedPredicate<JavaClass> PERSISTENCE =
             resideInAPackage("io.ringfence.persistence..");

@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.internal.config.Settings;
+import io.ringfence.internal.replica.config.Settings;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

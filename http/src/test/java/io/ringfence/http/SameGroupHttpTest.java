@@ -3,8 +3,8 @@ package io.ringfence.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.http.HttpGroup.Answer;
-import io.ringfence.internal.context.ReplicaIdentity;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.internal.replica.context.ReplicaIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

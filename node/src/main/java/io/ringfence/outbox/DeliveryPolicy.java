@@ -2,7 +2,7 @@ package io.ringfence.outbox;
 
 import io.ringfence.api.internal.Facade;
 import io.ringfence.outbox.internal.DeliveryKey;
-import io.ringfence.protocol.effects.Backoff;
+import io.ringfence.protocol.internal.effects.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

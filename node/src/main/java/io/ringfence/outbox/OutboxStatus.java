@@ -1,7 +1,7 @@
 package io.ringfence.outbox;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Envelope;
 import java.util.Optional;
 
 /**

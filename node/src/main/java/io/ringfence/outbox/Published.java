@@ -1,7 +1,7 @@
 package io.ringfence.outbox;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.internal.effects.EventId;
 import java.time.Instant;
 import java.util.Map;
 

@@ -2,8 +2,8 @@ package io.ringfence.table;
 
 import io.ringfence.api.internal.Facade;
 import io.ringfence.entity.Entity;
-import io.ringfence.internal.table.TableDefinition;
-import io.ringfence.internal.table.TablePositions;
+import io.ringfence.internal.replica.table.TableDefinition;
+import io.ringfence.internal.replica.table.TablePositions;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
 import java.sql.SQLException;

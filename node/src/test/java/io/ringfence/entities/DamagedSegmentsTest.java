@@ -15,7 +15,7 @@ import io.ringfence.ReplicaStatus;
 import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Consistency;
-import io.ringfence.entity.internal.store.EntityDirectory;
+import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.protocol.EntryId;
 import java.io.File;
 import java.io.IOException;

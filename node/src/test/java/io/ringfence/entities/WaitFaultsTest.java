@@ -17,7 +17,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.EntityMessage;
-import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.node.partition.NodePartitions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,12 @@
 package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
-import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.persistence.internal.snapshot.ChunkFailure;
+import io.ringfence.persistence.internal.snapshot.ChunkStore;
+import io.ringfence.persistence.internal.snapshot.ChunkStores;
+import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
+import io.ringfence.persistence.internal.snapshot.PresentChunks;
+import io.ringfence.persistence.internal.snapshot.SnapshotReader;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;

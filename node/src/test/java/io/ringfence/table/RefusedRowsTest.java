@@ -16,7 +16,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.EntityClient;
-import io.ringfence.internal.table.HistoryPage;
+import io.ringfence.internal.replica.table.HistoryPage;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.table.StateTableTest.Command;

@@ -22,7 +22,7 @@ import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
-import io.ringfence.internal.table.SqlText;
+import io.ringfence.internal.replica.table.SqlText;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import java.math.BigDecimal;

@@ -1,12 +1,12 @@
 package io.ringfence.together;
 
-import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.effects.EventId;
-import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.OutboxQueue;
 import io.ringfence.together.Jobs.Command;
 import io.ringfence.together.Jobs.Visited;
 import io.ringfence.together.Scenario.Fault;

@@ -4,7 +4,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
 import io.ringfence.api.Partitioned;
-import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.together.Scenario.Fault;
 import io.ringfence.together.Scenario.Stop;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.ringfence.together;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.effects.DeadLetter;
-import io.ringfence.protocol.effects.OutboxEvent;
-import io.ringfence.protocol.effects.OutboxQueue;
-import io.ringfence.protocol.session.Remembered;
-import io.ringfence.protocol.session.Session;
+import io.ringfence.protocol.internal.effects.DeadLetter;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
+import io.ringfence.protocol.internal.effects.OutboxQueue;
+import io.ringfence.protocol.internal.session.Remembered;
+import io.ringfence.protocol.internal.session.Session;
 import io.ringfence.together.Jobs.Visited;
 import io.ringfence.together.Nodes.Replica;
 import io.ringfence.together.Scenario.Stop;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.Gauge;
 import io.ringfence.api.Outcome;
 import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.protocol.effects.DeadLetter;
+import io.ringfence.protocol.internal.effects.DeadLetter;
 import io.ringfence.together.Nodes.Replica;
 import io.ringfence.together.Scenario.Fault;
 import io.ringfence.together.Scenario.Way;

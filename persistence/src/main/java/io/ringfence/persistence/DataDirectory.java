@@ -1,10 +1,10 @@
 package io.ringfence.persistence;
 
 import io.ringfence.fence.internal.DurableFile;
-import io.ringfence.persistence.journal.DirectoryLock;
-import io.ringfence.persistence.journal.PropertiesFile;
-import io.ringfence.persistence.journal.StoreRecord;
-import io.ringfence.persistence.postgres.FileOwner;
+import io.ringfence.persistence.internal.journal.DirectoryLock;
+import io.ringfence.persistence.internal.journal.PropertiesFile;
+import io.ringfence.persistence.internal.journal.StoreRecord;
+import io.ringfence.persistence.internal.postgres.FileOwner;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.io.StringReader;

@@ -2,9 +2,9 @@ package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.jdbc.JdbcUrl;
-import io.ringfence.persistence.jdbc.JvmTimeZone;
-import io.ringfence.persistence.jdbc.SessionSettings;
+import io.ringfence.persistence.internal.jdbc.JdbcUrl;
+import io.ringfence.persistence.internal.jdbc.JvmTimeZone;
+import io.ringfence.persistence.internal.jdbc.SessionSettings;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

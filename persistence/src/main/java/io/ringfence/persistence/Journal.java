@@ -3,7 +3,8 @@ package io.ringfence.persistence;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.ringfence.persistence.jdbc.SessionSettings;
+import io.ringfence.persistence.internal.jdbc.SessionSettings;
+import io.ringfence.persistence.internal.journal.ReplicaJournal;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Path;
 import java.util.Map;
@@ -124,7 +125,7 @@ public final class Journal {
     }
 
     /** The shared pool's settings, reduced to the one connection that writes events. */
-    static Config writerPool(Config config) {
+    public static Config writerPool(Config config) {
         return WRITER.withFallback(config.getConfig(POOL));
     }
 

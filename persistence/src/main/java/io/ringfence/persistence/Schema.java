@@ -1,6 +1,7 @@
 package io.ringfence.persistence;
 
-import io.ringfence.persistence.jdbc.ForeignTables;
+import io.ringfence.persistence.internal.jdbc.ForeignTables;
+import io.ringfence.persistence.internal.postgres.DatabaseReadiness;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,11 +2,12 @@ package io.ringfence.persistence;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.persistence.codec.MessageCodec;
+import io.ringfence.persistence.internal.codec.CorruptRecord;
+import io.ringfence.persistence.internal.codec.MessageCodec;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.log.Content;
-import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.internal.log.Content;
+import io.ringfence.protocol.internal.log.Entry;
+import io.ringfence.protocol.internal.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,10 @@ package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.snapshot.DatabaseChunkStore;
-import io.ringfence.persistence.snapshot.SnapshotWriter;
+import io.ringfence.persistence.internal.snapshot.ChunkStore;
+import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
+import io.ringfence.persistence.internal.snapshot.DatabaseChunkStore;
+import io.ringfence.persistence.internal.snapshot.SnapshotWriter;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Path;
 import java.util.Iterator;

@@ -5,10 +5,12 @@ import static io.ringfence.persistence.ChunkFixture.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.inspection.JournalInspection;
-import io.ringfence.persistence.snapshot.ChunksFinding.Verdict;
-import io.ringfence.persistence.snapshot.DatabaseChunkStore;
-import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.persistence.internal.inspection.JournalInspection;
+import io.ringfence.persistence.internal.snapshot.ChunkStore;
+import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
+import io.ringfence.persistence.internal.snapshot.ChunksFinding.Verdict;
+import io.ringfence.persistence.internal.snapshot.DatabaseChunkStore;
+import io.ringfence.persistence.internal.snapshot.SnapshotReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.jdbc.Deadline;
-import io.ringfence.persistence.snapshot.SnapshotReader;
-import io.ringfence.persistence.snapshot.SnapshotWriter;
+import io.ringfence.persistence.internal.jdbc.Deadline;
+import io.ringfence.persistence.internal.snapshot.ChunkStore;
+import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
+import io.ringfence.persistence.internal.snapshot.SnapshotReader;
+import io.ringfence.persistence.internal.snapshot.SnapshotWriter;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
 import java.sql.Statement;

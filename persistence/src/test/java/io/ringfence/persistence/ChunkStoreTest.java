@@ -6,10 +6,14 @@ import static io.ringfence.persistence.ChunkFixture.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.persistence.snapshot.ChunkFiles;
-import io.ringfence.persistence.snapshot.ChunkSql;
-import io.ringfence.persistence.snapshot.DatabaseChunkStore;
-import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.persistence.internal.snapshot.ChunkFailure;
+import io.ringfence.persistence.internal.snapshot.ChunkFiles;
+import io.ringfence.persistence.internal.snapshot.ChunkSql;
+import io.ringfence.persistence.internal.snapshot.ChunkStore;
+import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
+import io.ringfence.persistence.internal.snapshot.DatabaseChunkStore;
+import io.ringfence.persistence.internal.snapshot.PresentChunks;
+import io.ringfence.persistence.internal.snapshot.SnapshotReader;
 import io.ringfence.protocol.Payload;
 import java.sql.Connection;
 import java.sql.Statement;

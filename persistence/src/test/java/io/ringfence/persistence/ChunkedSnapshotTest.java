@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.snapshot.ChunkSettings;
+import io.ringfence.persistence.internal.snapshot.ChunkSettings;
+import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.protocol.EntryId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

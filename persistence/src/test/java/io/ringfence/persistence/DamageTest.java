@@ -3,10 +3,11 @@ package io.ringfence.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.persistence.codec.EventCodec;
-import io.ringfence.persistence.codec.MessageCodec;
-import io.ringfence.persistence.codec.StateCodec;
-import io.ringfence.protocol.message.Message;
+import io.ringfence.persistence.internal.codec.CorruptRecord;
+import io.ringfence.persistence.internal.codec.EventCodec;
+import io.ringfence.persistence.internal.codec.MessageCodec;
+import io.ringfence.persistence.internal.codec.StateCodec;
+import io.ringfence.protocol.internal.message.Message;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

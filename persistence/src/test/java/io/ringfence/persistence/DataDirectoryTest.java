@@ -3,7 +3,7 @@ package io.ringfence.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.persistence.postgres.OsProcess;
+import io.ringfence.persistence.internal.postgres.OsProcess;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.ringfence.persistence.internal.postgres.DatabaseReadiness;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;

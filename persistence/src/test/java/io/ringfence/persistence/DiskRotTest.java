@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.inspection.JournalInspection;
-import io.ringfence.persistence.snapshot.ChunksFinding;
-import io.ringfence.persistence.snapshot.RecordChunker;
-import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.persistence.internal.inspection.JournalInspection;
+import io.ringfence.persistence.internal.snapshot.ChunkFailure;
+import io.ringfence.persistence.internal.snapshot.ChunkStore;
+import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
+import io.ringfence.persistence.internal.snapshot.ChunksFinding;
+import io.ringfence.persistence.internal.snapshot.RecordChunker;
+import io.ringfence.persistence.internal.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

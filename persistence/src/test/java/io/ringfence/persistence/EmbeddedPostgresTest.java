@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.postgres.Command;
-import io.ringfence.persistence.postgres.OsProcess;
-import io.ringfence.persistence.postgres.PostgresDataDirectory;
+import io.ringfence.persistence.internal.postgres.Command;
+import io.ringfence.persistence.internal.postgres.OsProcess;
+import io.ringfence.persistence.internal.postgres.PostgresDataDirectory;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -4,12 +4,12 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.Acknowledgement;
-import io.ringfence.protocol.effects.EntryEffects;
-import io.ringfence.protocol.effects.EventId;
-import io.ringfence.protocol.effects.Sent;
-import io.ringfence.protocol.log.Content;
-import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.internal.effects.Acknowledgement;
+import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Sent;
+import io.ringfence.protocol.internal.log.Content;
+import io.ringfence.protocol.internal.log.Entry;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.ringfence.persistence;
 
-import io.ringfence.persistence.jdbc.Deadline;
+import io.ringfence.persistence.internal.jdbc.Deadline;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 

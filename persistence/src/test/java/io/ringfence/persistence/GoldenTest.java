@@ -2,6 +2,7 @@ package io.ringfence.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.persistence.internal.codec.RingfenceSerializer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.jdbc.UtcSockets;
+import io.ringfence.persistence.internal.jdbc.UtcSockets;
+import io.ringfence.persistence.internal.postgres.DatabaseReadiness;
+import io.ringfence.persistence.internal.snapshot.ChunkStores;
 import java.net.Socket;
 import java.sql.Connection;
 import java.sql.ResultSet;

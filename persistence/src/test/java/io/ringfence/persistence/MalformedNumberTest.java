@@ -8,13 +8,14 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.ringfence.persistence.codec.Checksummed;
-import io.ringfence.persistence.codec.EventCodec;
-import io.ringfence.persistence.codec.MessageCodec;
-import io.ringfence.persistence.codec.StateCodec;
+import io.ringfence.persistence.internal.codec.Checksummed;
+import io.ringfence.persistence.internal.codec.CorruptRecord;
+import io.ringfence.persistence.internal.codec.EventCodec;
+import io.ringfence.persistence.internal.codec.MessageCodec;
+import io.ringfence.persistence.internal.codec.StateCodec;
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.internal.replica.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +138,7 @@ class MalformedNumberTest {
             if (e.getValue() instanceof Event.Quarantined) continue;
             RECORDS.put("E1-" + e.getKey(), Records.event(EventCodec.encode(e.getValue())));
         }
-        for (Map.Entry<String, io.ringfence.protocol.message.Message> m :
+        for (Map.Entry<String, io.ringfence.protocol.internal.message.Message> m :
                 Samples.messages().entrySet()) {
             byte[] bytes = MessageCodec.encode(m.getValue());
             RECORDS.put("M1-" + m.getKey(), Proto.MessageRecord.parseFrom(bytes));

@@ -3,7 +3,7 @@ package io.ringfence.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.persistence.journal.PropertiesFile;
+import io.ringfence.persistence.internal.journal.PropertiesFile;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

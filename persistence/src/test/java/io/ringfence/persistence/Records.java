@@ -3,7 +3,7 @@ package io.ringfence.persistence;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import io.ringfence.persistence.codec.Checksummed;
+import io.ringfence.persistence.internal.codec.Checksummed;
 import io.ringfence.persistence.proto.Proto;
 import java.util.Arrays;
 

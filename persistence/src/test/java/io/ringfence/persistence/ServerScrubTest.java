@@ -4,8 +4,8 @@ import static io.ringfence.persistence.SharedServer.rows;
 import static io.ringfence.persistence.SharedServer.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.persistence.postgres.PlannerStatistics;
-import io.ringfence.persistence.postgres.ServerScrub;
+import io.ringfence.persistence.internal.postgres.PlannerStatistics;
+import io.ringfence.persistence.internal.postgres.ServerScrub;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,9 +1,9 @@
 package io.ringfence.persistence;
 
-import static io.ringfence.persistence.postgres.ServerSpace.SEGMENT_BYTES;
+import static io.ringfence.persistence.internal.postgres.ServerSpace.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.persistence.postgres.ServerSpace;
+import io.ringfence.persistence.internal.postgres.ServerSpace;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.snapshot.DatabaseChunkStore;
+import io.ringfence.persistence.internal.journal.ReplicaTaken;
+import io.ringfence.persistence.internal.snapshot.ChunkFailure;
+import io.ringfence.persistence.internal.snapshot.DatabaseChunkStore;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
 import java.util.List;

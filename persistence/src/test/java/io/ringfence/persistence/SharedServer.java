@@ -2,9 +2,9 @@ package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.persistence.postgres.OsProcess;
-import io.ringfence.persistence.postgres.PostgresBinaries;
-import io.ringfence.persistence.postgres.PostgresDataDirectory;
+import io.ringfence.persistence.internal.postgres.OsProcess;
+import io.ringfence.persistence.internal.postgres.PostgresBinaries;
+import io.ringfence.persistence.internal.postgres.PostgresDataDirectory;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

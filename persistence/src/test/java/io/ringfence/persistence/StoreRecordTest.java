@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.persistence.journal.StoreRecord;
+import io.ringfence.persistence.internal.journal.StoreRecord;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.ringfence.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.protocol.internal.values.LeaderHint;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

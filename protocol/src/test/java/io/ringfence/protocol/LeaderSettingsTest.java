@@ -3,6 +3,7 @@ package io.ringfence.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.ringfence.protocol.internal.values.LeaderSettings;
 import org.junit.jupiter.api.Test;
 
 /** Settings that cannot work are rejected with the reason. */

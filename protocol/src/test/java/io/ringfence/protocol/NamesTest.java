@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.protocol.internal.Founding;
+import io.ringfence.protocol.internal.GroupId;
+import io.ringfence.protocol.internal.values.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.protocol.internal.values.Nonce;
+import io.ringfence.protocol.internal.values.Round;
+import io.ringfence.protocol.internal.values.StreamId;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;

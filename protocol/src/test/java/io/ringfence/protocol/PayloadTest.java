@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringfence.protocol.log.Content;
-import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.TextFormat;
+import io.ringfence.protocol.internal.log.Content;
+import io.ringfence.protocol.internal.log.Entry;
+import io.ringfence.protocol.internal.log.TextFormat;
 import java.nio.ByteBuffer;
 import java.nio.ReadOnlyBufferException;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,8 @@ package io.ringfence.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.protocol.internal.Quorum;
+import io.ringfence.protocol.internal.values.Roster;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,8 @@
 package io.ringfence.protocol;
 
-import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.format.Feature;
+import io.ringfence.protocol.internal.values.Program;
 
 /** Three releases of one version, each with one more field than the one before. */
 public final class Releases {

@@ -8,7 +8,7 @@ import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.http.internal.status.PartitionsStatus;
-import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.node.partition.NodePartitions;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.ServingState;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import io.ringfence.HostedGroup;
 import io.ringfence.HostedPartitions;
 import io.ringfence.Registration;
 import io.ringfence.api.EventSourced;
-import io.ringfence.internal.table.TableDefinition;
+import io.ringfence.internal.replica.table.TableDefinition;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.internal.PositionedTarget;

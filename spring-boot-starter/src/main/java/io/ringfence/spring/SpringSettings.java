@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.ringfence.internal.config.SettingNames;
+import io.ringfence.internal.node.validation.SettingNames;
 import io.ringfence.persistence.StartupException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import io.ringfence.Poisoned;
 import io.ringfence.ReplicaHost;
 import io.ringfence.TestPorts;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.replica.group.Poisoned;
 import io.ringfence.protocol.MemberChange;
 import java.nio.file.Path;
 import java.time.Duration;

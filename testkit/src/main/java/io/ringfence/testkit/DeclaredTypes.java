@@ -8,7 +8,7 @@ import io.ringfence.api.JsonCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.codec.ReleaseTypes;
-import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.internal.replica.entity.EntityMachine;
 import java.util.Optional;
 import java.util.stream.Stream;
 

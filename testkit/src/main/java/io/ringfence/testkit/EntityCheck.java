@@ -2,7 +2,7 @@ package io.ringfence.testkit;
 
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.entity.Entity;
-import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.internal.replica.entity.EntityMachine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

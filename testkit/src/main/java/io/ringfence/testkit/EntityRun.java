@@ -1,16 +1,16 @@
 package io.ringfence.testkit;
 
 import io.ringfence.entity.Entity;
-import io.ringfence.entity.internal.EntityEvent;
-import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityQuery;
-import io.ringfence.entity.internal.EntityRange;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
-import io.ringfence.entity.internal.StoredEntity;
 import io.ringfence.entity.internal.encoding.EntityIds;
-import io.ringfence.entity.internal.store.EntityMap;
-import io.ringfence.internal.delivery.EntityOutboxes;
+import io.ringfence.internal.replica.delivery.EntityOutboxes;
+import io.ringfence.internal.replica.entity.EntityEvent;
+import io.ringfence.internal.replica.entity.EntityMachine;
+import io.ringfence.internal.replica.entity.EntityRange;
+import io.ringfence.internal.replica.entity.StoredEntity;
+import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.outbox.EntityOutbox;
 import java.time.Duration;
 import java.time.Instant;

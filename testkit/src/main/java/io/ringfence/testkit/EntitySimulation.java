@@ -1,11 +1,11 @@
 package io.ringfence.testkit;
 
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.entity.internal.EntityEvent;
-import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
-import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.internal.replica.entity.EntityEvent;
+import io.ringfence.internal.replica.entity.EntityMachine;
+import io.ringfence.internal.replica.entity.store.EntityMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.ringfence.testkit;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.simulation.SimulatedGroup.Apply;
-import io.ringfence.protocol.simulation.SimulatedGroup.Restore;
-import io.ringfence.protocol.simulation.SimulatedGroup.Step;
-import io.ringfence.protocol.simulation.SimulatedGroup.Take;
+import io.ringfence.protocol.internal.simulation.SimulatedGroup.Apply;
+import io.ringfence.protocol.internal.simulation.SimulatedGroup.Restore;
+import io.ringfence.protocol.internal.simulation.SimulatedGroup.Step;
+import io.ringfence.protocol.internal.simulation.SimulatedGroup.Take;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

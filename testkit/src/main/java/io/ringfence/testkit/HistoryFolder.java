@@ -1,6 +1,6 @@
 package io.ringfence.testkit;
 
-import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.internal.replica.entity.EntityMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

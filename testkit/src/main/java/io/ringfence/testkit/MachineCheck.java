@@ -5,7 +5,7 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.TypeCheck;
 import io.ringfence.api.internal.codec.JacksonVersion;
 import io.ringfence.entity.Entity;
-import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.internal.replica.entity.EntityMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.Difference;
-import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.EntityMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

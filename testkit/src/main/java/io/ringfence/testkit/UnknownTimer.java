@@ -1,11 +1,11 @@
 package io.ringfence.testkit;
 
-import io.ringfence.entity.internal.EntityEvent;
-import io.ringfence.entity.internal.StoredEntity;
 import io.ringfence.entity.internal.encoding.EntityIds;
-import io.ringfence.entity.internal.store.EntityMap;
-import io.ringfence.protocol.effects.EncodedDecision;
-import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.internal.replica.entity.EntityEvent;
+import io.ringfence.internal.replica.entity.StoredEntity;
+import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.protocol.internal.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.EntryEffects;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;

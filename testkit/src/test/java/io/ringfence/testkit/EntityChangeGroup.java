@@ -23,7 +23,7 @@ import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
 import io.ringfence.entity.internal.WholeState;
 import io.ringfence.entity.internal.encoding.EntityIds;
-import io.ringfence.internal.table.Rows;
+import io.ringfence.internal.replica.table.Rows;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.testkit.EntityChangeTable.Row;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.ringfence.protocol.simulation.SimulatedGroup;
+import io.ringfence.protocol.internal.simulation.SimulatedGroup;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -2,8 +2,8 @@ package io.ringfence.api.internal;
 
 import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
-import io.ringfence.protocol.effects.EntryEffects;
-import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.codec.StoredDefaults;
-import io.ringfence.protocol.types.TypeGraph;
+import io.ringfence.protocol.internal.types.TypeGraph;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,7 +1,7 @@
 package io.ringfence.api.internal;
 
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.EncodedDecision;
 import java.util.Optional;
 
 /**

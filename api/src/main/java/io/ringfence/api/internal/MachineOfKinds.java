@@ -6,7 +6,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.KindTypes;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
-import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.internal.TypeShape;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

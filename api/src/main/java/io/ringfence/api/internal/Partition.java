@@ -2,7 +2,7 @@ package io.ringfence.api.internal;
 
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.internal.effects.Sent;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.zip.CRC32C;

@@ -16,8 +16,8 @@ import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.entity.internal.merge.StateMerge;
-import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.types.TypeGraph;
+import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.types.TypeGraph;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,7 +112,7 @@ public final class Revisions<S> {
     }
 
     /** An operator's JSON as the group stores it in its revision. Fails like {@link #check}. */
-    RevisedJson stored(String id, GivenState given) {
+    public RevisedJson stored(String id, GivenState given) {
         int revision = revisionOf(given);
         Kind.Written<Object> written =
                 Kind.written("state", codecs(revision).stored(), parse(given, revision));
@@ -157,7 +157,7 @@ public final class Revisions<S> {
         }
     }
 
-    S read(String id, RevisedJson state) {
+    public S read(String id, RevisedJson state) {
         return migrated(id, state.revision(), decode(id, state));
     }
 

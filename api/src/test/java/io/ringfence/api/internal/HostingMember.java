@@ -17,7 +17,7 @@ import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.machines.Registry;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

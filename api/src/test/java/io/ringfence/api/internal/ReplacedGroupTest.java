@@ -8,7 +8,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.ReadModel;
-import io.ringfence.persistence.postgres.PlannerStatistics;
+import io.ringfence.persistence.internal.postgres.PlannerStatistics;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

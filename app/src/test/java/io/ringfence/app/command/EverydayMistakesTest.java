@@ -3,7 +3,7 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.app.internal.support.Exit;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.node.runtime.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

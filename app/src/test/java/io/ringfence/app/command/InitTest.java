@@ -37,7 +37,8 @@ class InitTest {
         var bills = counter("bills", "r1");
         String directory = root.toRealPath().resolve("disk/r1").toString();
         try (RestoreScene scene = new RestoreScene(root, "r1");
-                CapturedLog log = new CapturedLog("io.ringfence.internal.runtime", Level.INFO)) {
+                CapturedLog log =
+                        new CapturedLog("io.ringfence.internal.node.runtime", Level.INFO)) {
             assertThat(next(scene.start(scene.setup("disk", "r1", orders, invoices)), invoices))
                     .isEqualTo(1);
             assertThat(log.lines())
@@ -66,7 +67,8 @@ class InitTest {
         var added = counter("added", "r1", "r2");
         String directory = root.toRealPath().resolve("disk/r1").toString();
         try (RestoreScene scene = new RestoreScene(root, "r1", "r2");
-                CapturedLog log = new CapturedLog("io.ringfence.internal.runtime", Level.INFO)) {
+                CapturedLog log =
+                        new CapturedLog("io.ringfence.internal.node.runtime", Level.INFO)) {
             ReplicaHost<?, ?> first = scene.start(node(scene, "r1", orders));
             assertThat(log.lines())
                     .anyMatch(

@@ -19,7 +19,7 @@ import io.ringfence.http.Chromium;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
-import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.internal.format.Feature;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -21,7 +21,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.http.OperatorHttp;
-import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.internal.node.partition.PartitionsView;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;

@@ -24,7 +24,7 @@ import io.ringfence.app.internal.support.Exit;
 import io.ringfence.http.Chromium;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.partition.Row;
+import io.ringfence.protocol.internal.partition.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -13,7 +13,7 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop.Stock;
-import io.ringfence.internal.config.Groups;
+import io.ringfence.internal.replica.context.Groups;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterReply;

@@ -20,7 +20,7 @@ import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.OperatorHttp;
-import io.ringfence.internal.runtime.NodeRuntime;
+import io.ringfence.internal.node.runtime.NodeRuntime;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.persistence.Database;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.ReplicaStatus;
 import io.ringfence.app.command.Terminal;
-import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.internal.format.Feature;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;

@@ -24,7 +24,7 @@ import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
 import io.ringfence.http.internal.status.NodeReadinessRoutes;
 import io.ringfence.http.internal.status.StatusRoutes;
-import io.ringfence.internal.runtime.Trial;
+import io.ringfence.internal.node.runtime.Trial;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;

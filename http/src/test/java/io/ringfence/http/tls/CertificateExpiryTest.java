@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.ringfence.CapturedLog;
 import io.ringfence.http.tls.Authority.Request;
-import io.ringfence.internal.config.CertificateExpiry;
+import io.ringfence.internal.node.validation.CertificateExpiry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

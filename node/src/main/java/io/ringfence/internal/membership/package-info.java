@@ -1,2 +1,2 @@
-/** Cluster membership: which node hosts which replica, failure detection, and downing. */
+/** Internal: the class that the members of an existing cluster name in their configuration. */
 package io.ringfence.internal.membership;

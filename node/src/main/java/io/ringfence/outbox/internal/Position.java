@@ -1,6 +1,6 @@
 package io.ringfence.outbox.internal;
 
-import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.internal.effects.EventId;
 import java.util.Optional;
 import java.util.UUID;
 

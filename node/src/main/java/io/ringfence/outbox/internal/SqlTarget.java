@@ -8,7 +8,7 @@ import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.internal.effects.EventId;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

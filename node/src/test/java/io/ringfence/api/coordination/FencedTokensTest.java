@@ -16,7 +16,7 @@ import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.machines.RegistryCommand.Put;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.internal.replica.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

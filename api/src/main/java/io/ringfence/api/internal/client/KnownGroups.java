@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.wire.ClientWire;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

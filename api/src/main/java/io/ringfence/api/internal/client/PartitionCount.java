@@ -6,7 +6,7 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

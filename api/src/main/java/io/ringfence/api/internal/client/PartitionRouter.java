@@ -15,7 +15,7 @@ import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineOfKinds;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.internal.effects.Metadata;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.ringfence.api.internal.client;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.internal.Describe;
+import io.ringfence.protocol.internal.effects.OutboxQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

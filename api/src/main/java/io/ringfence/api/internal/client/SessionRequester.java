@@ -8,7 +8,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.internal.effects.Metadata;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

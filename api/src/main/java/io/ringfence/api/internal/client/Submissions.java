@@ -2,7 +2,7 @@ package io.ringfence.api.internal.client;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.internal.effects.Metadata;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.ringfence.protocol.types.Absence;
+import io.ringfence.protocol.internal.types.Absence;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

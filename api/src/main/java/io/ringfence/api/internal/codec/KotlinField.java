@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.Fields;
 import io.ringfence.api.internal.values.KotlinClass;
-import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.internal.TypeShape;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.Fields;
 import io.ringfence.api.internal.values.KotlinClass;
 import io.ringfence.api.internal.values.KotlinClass.Property;
-import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.internal.TypeShape;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringfence.protocol.types.TypeComparison.Gap;
+import io.ringfence.protocol.internal.types.TypeComparison.Gap;
 import java.util.List;
 
 /** What stored values may contain, and a release that was rolled back lacks (ADR 0081). */

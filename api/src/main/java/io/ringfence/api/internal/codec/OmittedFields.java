@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.ringfence.api.internal.values.KotlinClass;
-import io.ringfence.protocol.types.Absence;
+import io.ringfence.protocol.internal.types.Absence;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -3,10 +3,10 @@ package io.ringfence.api.internal.codec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringfence.api.internal.values.ValueText;
-import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.types.TypeComparison;
-import io.ringfence.protocol.types.TypeGraph;
-import io.ringfence.protocol.types.TypeGraph.Form;
+import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.types.TypeComparison;
+import io.ringfence.protocol.internal.types.TypeGraph;
+import io.ringfence.protocol.internal.types.TypeGraph.Form;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package io.ringfence.api.internal.codec;
 
-import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.types.Absence;
-import io.ringfence.protocol.types.Rollback;
-import io.ringfence.protocol.types.TypeComparison;
-import io.ringfence.protocol.types.TypeComparison.Gap;
-import io.ringfence.protocol.types.TypeComparison.Misread;
-import io.ringfence.protocol.types.TypeGraph;
-import io.ringfence.protocol.types.TypeGraph.Form;
+import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.types.Absence;
+import io.ringfence.protocol.internal.types.Rollback;
+import io.ringfence.protocol.internal.types.TypeComparison;
+import io.ringfence.protocol.internal.types.TypeComparison.Gap;
+import io.ringfence.protocol.internal.types.TypeComparison.Misread;
+import io.ringfence.protocol.internal.types.TypeGraph;
+import io.ringfence.protocol.internal.types.TypeGraph.Form;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

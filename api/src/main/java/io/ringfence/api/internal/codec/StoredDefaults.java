@@ -2,7 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
-import io.ringfence.protocol.types.TypeGraph;
+import io.ringfence.protocol.internal.types.TypeGraph;
 import java.util.function.Supplier;
 
 /** Gives the JSON codecs the defaults that a group has stored. A user's own codec has none. */

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientSerializer;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.util.List;
 
 /** A message between a service and a node, which {@link ClientSerializer} serializes. */

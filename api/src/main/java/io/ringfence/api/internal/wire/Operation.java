@@ -5,7 +5,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.internal.effects.Metadata;
 import java.util.Optional;
 
 /**

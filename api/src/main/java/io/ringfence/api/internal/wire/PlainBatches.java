@@ -9,7 +9,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.internal.effects.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

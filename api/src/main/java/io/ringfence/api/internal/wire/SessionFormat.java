@@ -8,7 +8,7 @@ import io.ringfence.api.internal.proto.CommonProto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.internal.SessionLimits;
 import java.time.Duration;
 
 /** The format of session messages. Malformed bytes cause an {@link IllegalArgumentException}. */

@@ -27,7 +27,7 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.machines.Registry;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.internal.effects.Metadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

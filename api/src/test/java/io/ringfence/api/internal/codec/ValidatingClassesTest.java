@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import io.ringfence.api.internal.codec.ReleaseTypesTest.Release;
 import io.ringfence.internal.legacy.OldFormats;
-import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.internal.format.Feature;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;

@@ -11,7 +11,7 @@ import io.ringfence.app.internal.support.NodeCalls;
 import io.ringfence.app.internal.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

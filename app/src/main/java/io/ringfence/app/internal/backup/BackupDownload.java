@@ -2,12 +2,12 @@ package io.ringfence.app.internal.backup;
 
 import io.ringfence.app.internal.support.Console;
 import io.ringfence.app.internal.support.NodeCalls;
-import io.ringfence.entity.internal.store.EntityBackup;
 import io.ringfence.internal.client.Deadline;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.internal.client.HttpStream;
-import io.ringfence.persistence.BackupHeader;
+import io.ringfence.internal.replica.entity.store.EntityBackup;
+import io.ringfence.persistence.internal.snapshot.BackupHeader;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

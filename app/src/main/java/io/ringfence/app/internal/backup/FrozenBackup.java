@@ -1,11 +1,11 @@
 package io.ringfence.app.internal.backup;
 
-import io.ringfence.persistence.BackupHeader;
-import io.ringfence.persistence.snapshot.BackupRecords;
-import io.ringfence.protocol.effects.EventId;
-import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.protocol.log.LogPosition;
-import io.ringfence.protocol.partition.Handover;
+import io.ringfence.persistence.internal.snapshot.BackupHeader;
+import io.ringfence.persistence.internal.snapshot.BackupRecords;
+import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.PendingEffects;
+import io.ringfence.protocol.internal.log.LogPosition;
+import io.ringfence.protocol.internal.partition.Handover;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

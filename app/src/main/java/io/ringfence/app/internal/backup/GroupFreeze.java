@@ -8,7 +8,7 @@ import io.ringfence.app.internal.support.CommandFailure;
 import io.ringfence.app.internal.support.Exit;
 import io.ringfence.app.internal.support.Table;
 import io.ringfence.internal.client.Deadline;
-import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Envelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

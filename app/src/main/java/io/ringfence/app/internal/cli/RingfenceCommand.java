@@ -4,7 +4,7 @@ import io.ringfence.app.internal.support.CommandFailure;
 import io.ringfence.app.internal.support.Console;
 import io.ringfence.app.internal.support.Exit;
 import io.ringfence.app.internal.support.Input;
-import io.ringfence.internal.config.SettingNames;
+import io.ringfence.internal.node.validation.SettingNames;
 import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Path;

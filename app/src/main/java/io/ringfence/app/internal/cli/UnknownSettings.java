@@ -6,7 +6,7 @@ import com.typesafe.config.ConfigUtil;
 import io.ringfence.app.internal.support.Console;
 import io.ringfence.app.internal.support.LoadedSettings;
 import io.ringfence.app.internal.support.Table;
-import io.ringfence.internal.config.SettingNames;
+import io.ringfence.internal.node.validation.SettingNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

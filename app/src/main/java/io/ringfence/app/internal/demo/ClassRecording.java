@@ -1,7 +1,7 @@
 package io.ringfence.app.internal.demo;
 
 import io.ringfence.fence.internal.DurableFile;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.node.runtime.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.ringfence.app.internal.demo;
 
 import io.ringfence.app.internal.node.NodeSettings;
 import io.ringfence.fence.internal.LogFile;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.node.runtime.HostPort;
 import io.ringfence.persistence.EmbeddedPostgres;
 import java.io.File;
 import java.io.IOException;

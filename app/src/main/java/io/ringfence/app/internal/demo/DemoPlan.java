@@ -1,7 +1,7 @@
 package io.ringfence.app.internal.demo;
 
 import io.ringfence.app.internal.node.PortProbe;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.node.runtime.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

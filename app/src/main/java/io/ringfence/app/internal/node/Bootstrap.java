@@ -20,7 +20,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.app.internal.node.NodeSettings.HttpAddress;
 import io.ringfence.http.internal.server.Peers;
 import io.ringfence.http.internal.tls.Tls;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.node.runtime.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringfence.app.internal.support.Console;
 import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.protocol.partition.ReplicaFinding;
+import io.ringfence.protocol.internal.partition.ReplicaFinding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

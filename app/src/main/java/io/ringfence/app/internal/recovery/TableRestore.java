@@ -2,10 +2,10 @@ package io.ringfence.app.internal.recovery;
 
 import io.ringfence.api.internal.Partition;
 import io.ringfence.app.internal.backup.BackupSet;
-import io.ringfence.persistence.BackupHeader;
-import io.ringfence.protocol.GroupId;
-import io.ringfence.protocol.log.LogPosition;
-import io.ringfence.protocol.partition.RecoveryRules;
+import io.ringfence.persistence.internal.snapshot.BackupHeader;
+import io.ringfence.protocol.internal.GroupId;
+import io.ringfence.protocol.internal.log.LogPosition;
+import io.ringfence.protocol.internal.partition.RecoveryRules;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

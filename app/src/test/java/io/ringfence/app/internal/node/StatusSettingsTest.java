@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.app.internal.node.NodeSettings.HttpAddress;
-import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.node.runtime.HostPort;
 import io.ringfence.protocol.ReplicaId;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.persistence.StartupException;
-import io.ringfence.protocol.partition.ReplicaFinding;
+import io.ringfence.protocol.internal.partition.ReplicaFinding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.ringfence.http.internal.message;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.ringfence.api.Outcome;
-import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.internal.Describe;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -11,7 +11,7 @@ import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
-import io.ringfence.internal.Initialization;
+import io.ringfence.internal.replica.group.Initialization;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
 import io.ringfence.http.internal.server.Site.Endpoint;
 import io.ringfence.http.internal.server.Site.Route;
-import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.node.partition.NodePartitions;
 import io.ringfence.protocol.ServingState;
 import java.util.HashMap;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.ringfence.http.internal.server.HttpSettings;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
-import io.ringfence.internal.calls.Purge;
+import io.ringfence.internal.node.calls.Purge;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.ArrayList;

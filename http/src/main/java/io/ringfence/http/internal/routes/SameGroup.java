@@ -7,9 +7,9 @@ import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.OperatedGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Routes;
-import io.ringfence.internal.context.ReplicaIdentity;
+import io.ringfence.internal.replica.context.ReplicaIdentity;
 import io.ringfence.protocol.ServingState;
-import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -1,10 +1,10 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.Settings;
-import io.ringfence.internal.config.Settings.SizeSetting;
-import io.ringfence.internal.memory.MemoryBudget;
-import io.ringfence.internal.memory.MemoryBudget.Buffer;
+import io.ringfence.internal.replica.config.Settings;
+import io.ringfence.internal.replica.config.Settings.SizeSetting;
+import io.ringfence.internal.replica.memory.MemoryBudget;
+import io.ringfence.internal.replica.memory.MemoryBudget.Buffer;
 import java.time.Duration;
 
 /** The connection settings under {@code ringfence.http}, which {@code reference.conf} documents. */

@@ -1,7 +1,7 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.ClusterPort;
+import io.ringfence.internal.node.validation.ClusterPort;
 import io.ringfence.persistence.StartupException;
 import java.net.InetAddress;
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package io.ringfence.http.internal.server;
 import com.typesafe.config.Config;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.http.tls.ServerTls;
-import io.ringfence.internal.config.CertificateExpiry;
+import io.ringfence.internal.node.validation.CertificateExpiry;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Response;
-import io.ringfence.internal.context.ExceptionText;
-import io.ringfence.internal.context.UpgradeText;
-import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.internal.replica.context.ExceptionText;
+import io.ringfence.internal.replica.context.UpgradeText;
+import io.ringfence.protocol.internal.effects.Envelope;
 
 /** Removes from a status what quotes users' data: keys of entities, and errors of their code. */
 final class Redaction {

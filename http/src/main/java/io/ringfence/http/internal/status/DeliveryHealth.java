@@ -4,7 +4,7 @@ import io.ringfence.EffectsStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.internal.context.ReplicaIdentity.Stranger;
+import io.ringfence.internal.replica.context.ReplicaIdentity.Stranger;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;

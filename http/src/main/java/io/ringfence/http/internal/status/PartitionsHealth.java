@@ -3,7 +3,7 @@ package io.ringfence.http.internal.status;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Envelope;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.ringfence.http.internal.status;
 
-import io.ringfence.GroupRules;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.VersionStatus;
 import io.ringfence.http.internal.message.JsonObject;
+import io.ringfence.internal.node.partition.GroupRules;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

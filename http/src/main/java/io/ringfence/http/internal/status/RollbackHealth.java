@@ -2,7 +2,7 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.ReplicaStatus;
 import io.ringfence.VersionStatus;
-import io.ringfence.internal.context.UpgradeText;
+import io.ringfence.internal.replica.context.UpgradeText;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

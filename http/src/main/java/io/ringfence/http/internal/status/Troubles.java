@@ -2,7 +2,7 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.ClockStatus;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.internal.context.ReplicaIdentity.Stranger;
+import io.ringfence.internal.replica.context.ReplicaIdentity.Stranger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

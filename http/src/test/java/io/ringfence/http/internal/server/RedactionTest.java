@@ -6,7 +6,7 @@ import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.status.StatusJson;
-import io.ringfence.internal.context.UpgradeText;
+import io.ringfence.internal.replica.context.UpgradeText;
 import io.ringfence.outbox.OutboxStatus;
 import java.util.List;
 import java.util.Map;

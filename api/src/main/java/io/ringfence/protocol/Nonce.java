@@ -1,9 +1,0 @@
-package io.ringfence.protocol;
-
-/** Correlates a response with its request, because a mailbox outlives an actor's restart. */
-public record Nonce(long value) {
-    @Override
-    public String toString() {
-        return Long.toString(value);
-    }
-}

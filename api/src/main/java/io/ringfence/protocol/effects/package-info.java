@@ -1,2 +1,0 @@
-/** Internal: timers and outboxes, as replicated state beside that of the state machine. */
-package io.ringfence.protocol.effects;

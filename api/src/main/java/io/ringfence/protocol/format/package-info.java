@@ -1,2 +1,0 @@
-/** Internal: the data formats. */
-package io.ringfence.protocol.format;

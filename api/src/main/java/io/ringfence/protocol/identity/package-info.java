@@ -1,2 +1,0 @@
-/** Internal: what tells a group from earlier and later groups of the same name. */
-package io.ringfence.protocol.identity;

@@ -1,0 +1,2 @@
+/** Internal: the data formats. */
+package io.ringfence.protocol.internal.format;

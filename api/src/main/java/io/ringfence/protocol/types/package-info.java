@@ -1,2 +1,0 @@
-/** Internal: the shape of a release's types, and how two shapes differ (ADR 0072). */
-package io.ringfence.protocol.types;

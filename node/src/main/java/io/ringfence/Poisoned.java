@@ -1,9 +1,0 @@
-package io.ringfence;
-
-import akka.actor.CoordinatedShutdown;
-
-/**
- * The shutdown reason of a node whose replica has failed permanently. The replica needs an
- * operator; see {@link Ringfence#afterwards}.
- */
-public record Poisoned(String group, String cause) implements CoordinatedShutdown.Reason {}

@@ -1,9 +1,0 @@
-package io.ringfence;
-
-import akka.actor.CoordinatedShutdown;
-
-/**
- * The shutdown reason of a node whose replica an operator has removed from the group. The
- * application should exit; see {@link Ringfence#afterwards}.
- */
-public record Removed(String group, String cause) implements CoordinatedShutdown.Reason {}

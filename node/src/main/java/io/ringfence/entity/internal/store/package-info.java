@@ -1,2 +1,0 @@
-/** The entities of one replica: their changes in the heap, and their segment files (ADR 0009). */
-package io.ringfence.entity.internal.store;

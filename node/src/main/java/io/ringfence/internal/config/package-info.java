@@ -1,2 +1,0 @@
-/** Reads and validates the settings of a node. */
-package io.ringfence.internal.config;

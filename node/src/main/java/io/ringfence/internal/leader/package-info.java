@@ -1,2 +1,0 @@
-/** The leader of a group: its start, its pending requests, and leadership transfer. */
-package io.ringfence.internal.leader;

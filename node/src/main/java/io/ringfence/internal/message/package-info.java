@@ -1,2 +1,0 @@
-/** The messages between the actors of a group, both local and remote. */
-package io.ringfence.internal.message;

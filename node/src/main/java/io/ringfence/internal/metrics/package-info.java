@@ -1,2 +1,0 @@
-/** The Micrometer meters of a group. */
-package io.ringfence.internal.metrics;

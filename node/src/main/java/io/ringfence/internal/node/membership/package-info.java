@@ -1,0 +1,2 @@
+/** Cluster membership: which node hosts which replica, failure detection, and downing. */
+package io.ringfence.internal.node.membership;

@@ -1,0 +1,5 @@
+/**
+ * What all actors of a group on one node share: settings, clocks, the state that other threads
+ * read, metrics.
+ */
+package io.ringfence.internal.replica.context;

@@ -1,0 +1,37 @@
+package io.ringfence.internal.replica.core;
+
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.internal.replica.context.GroupTypes;
+import io.ringfence.internal.replica.state.SnapshotVerifier;
+import io.ringfence.internal.replica.state.SnapshotWork;
+import io.ringfence.internal.replica.state.StateStorage;
+import io.ringfence.persistence.internal.snapshot.SnapshotRecords;
+import io.ringfence.protocol.internal.effects.PendingEffects;
+import io.ringfence.protocol.internal.session.Sessions;
+
+/**
+ * The replicated state at one entry, with the codec that writes it. Its parts are immutable, so
+ * entries that are applied later do not change them.
+ *
+ * @param version the active state machine version at that entry
+ * @param types those that the snapshot may contain
+ */
+record SnapshotContent<S>(
+        S state,
+        Sessions sessions,
+        PendingEffects effects,
+        SnapshotCodec<S> codec,
+        int version,
+        GroupTypes types,
+        StateStorage storage) {
+    SnapshotVerifier.Coverage verify(SnapshotVerifier written, SnapshotWork work) {
+        return storage.verify(
+                written, new StateStorage.Image<>(state, sessions, effects), codec, work);
+    }
+
+    /** May block. */
+    SnapshotRecords records(SnapshotWork work) {
+        types.requireReadable(codec, state);
+        return new SnapshotRecords(sessions, effects, storage.encode(state, codec, version, work));
+    }
+}

@@ -1,0 +1,114 @@
+package io.ringfence.internal.replica.entity;
+
+import io.ringfence.api.EventCodec;
+import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.SideChanges;
+import io.ringfence.protocol.internal.log.Content;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An event of one entity, as the log and the outboxes store it. The last event of a decision
+ * carries the result, so a replica applies it without the user's code, and without reading its
+ * disk.
+ *
+ * @param event the JSON of the user's event; empty if the decision has none, or if it is not logged
+ * @param value a {@link StoredEntity}. That of a deletion is only for watches, and is the state
+ *     after the decision's events, if it has any
+ */
+public record EntityEvent(String id, byte[] event, Write write, byte[] value, SideChanges side) {
+    private static final int PARTS_MIN = 4;
+
+    public EntityEvent(String id, byte[] event, Write write, byte[] value) {
+        this(id, event, write, value, SideChanges.NONE);
+    }
+
+    /** What the event does to the stored entity. */
+    public enum Write {
+        /** A later event of the decision has the result. */
+        NONE('N'),
+        /** Stores a new state. */
+        PUT('P'),
+        /** Stores the same state with other timers, or removes the entity if the value is empty. */
+        TIMERS('T'),
+        DELETE('D');
+
+        private static final List<Write> ALL = List.of(values());
+
+        private final byte[] code;
+
+        Write(char code) {
+            this.code = new byte[] {(byte) code};
+        }
+
+        private static Write of(byte[] code) {
+            for (Write each : ALL) if (Arrays.equals(each.code, code)) return each;
+            throw new IllegalArgumentException("the bytes are not an event of an entity");
+        }
+    }
+
+    public static final EventCodec<EntityEvent> CODEC =
+            new EventCodec<>() {
+                @Override
+                public byte[] encode(EntityEvent e) {
+                    byte[] id = Frames.bytes(e.id);
+                    return e.side.isEmpty()
+                            ? Frames.join(e.write.code, id, e.event, e.value)
+                            : Frames.join(e.write.code, id, e.event, e.value, e.side.encode());
+                }
+
+                @Override
+                public EntityEvent decode(byte[] bytes) {
+                    List<byte[]> parts = Frames.split(bytes, PARTS_MIN);
+                    String id = Frames.text(parts.get(1));
+                    return new EntityEvent(
+                            id,
+                            parts.get(2),
+                            Write.of(parts.get(0)),
+                            parts.get(3),
+                            parts.size() == PARTS_MIN
+                                    ? SideChanges.NONE
+                                    : SideChanges.decode(id, parts.get(PARTS_MIN)));
+                }
+            };
+
+    /** The id of the entity that made a decision. Without events, only an explained one has it. */
+    public static Optional<String> deciderOf(Content.Decided decided) {
+        if (!decided.events().isEmpty()) {
+            return Optional.of(CODEC.decode(decided.events().get(0).toByteArray()).id());
+        }
+        int slash = decided.commandType().indexOf('/');
+        if (slash >= 0) return Optional.of(decided.commandType().substring(slash + 1));
+        return decided.effects().fired().map(EntityIds::ownerOf);
+    }
+
+    /** Whether the entry only moves a stored timer that has failed. */
+    public static boolean postpones(Content.Decided decided) {
+        return decided.effects().isEmpty()
+                && decided.events().size() == 1
+                && CODEC.decode(decided.events().get(0).toByteArray()).side.postpones();
+    }
+
+    EntityMap applyTo(EntityMap entities) {
+        return write == Write.NONE
+                ? entities
+                : entities.with(id, write == Write.DELETE ? null : value, side);
+    }
+
+    /** For a deletion, which does not need the state. */
+    EntityEvent withoutValue() {
+        return new EntityEvent(id, event, write, Frames.NONE, side);
+    }
+
+    /** What an outbox needs. */
+    EntityEvent bare() {
+        return new EntityEvent(id, event, write, Frames.NONE);
+    }
+
+    public boolean hasEvent() {
+        return event.length > 0;
+    }
+}

@@ -1,0 +1,125 @@
+package io.ringfence.internal.replica.entity;
+
+import io.ringfence.api.Effects;
+import io.ringfence.api.internal.DecisionEffects;
+import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.internal.replica.entity.EntityEvent.Write;
+import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.SideChanges;
+import io.ringfence.protocol.internal.effects.ScheduledTimer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Collects what one decision does to a stored entity and its timers. New timers are stored with the
+ * entities (ADR 0085). Those from before data format 5 stay in the heap. Not thread-safe.
+ */
+final class EntityWrite {
+    /** A value that shrinks by less is not worth a longer entry. */
+    private static final int FREED_BYTES_MIN = 64;
+
+    private final EntityMap entities;
+    private final String id;
+    private final StoredEntity stored;
+    private final int storedBytes;
+    private final List<ScheduledTimer> removed = new ArrayList<>();
+    private final List<ScheduledTimer> added = new ArrayList<>();
+
+    /** Null while they are unchanged. */
+    private SortedMap<String, Long> timers;
+
+    private Effects inHeap = Effects.NONE;
+    private boolean firesEarliest;
+
+    EntityWrite(EntityMap entities, String id) {
+        byte[] value = entities.get(id);
+        this.entities = entities;
+        this.id = id;
+        this.stored = StoredEntity.of(value);
+        this.storedBytes = EntityMap.encodedBytes(id, value);
+    }
+
+    /** The event that moves a stored timer to that later one. It needs none of the user's code. */
+    static EntityEvent postponing(EntityMap entities, ScheduledTimer later) {
+        EntityWrite write = new EntityWrite(entities, EntityIds.ownerOf(later.key()));
+        String name = EntityIds.nameOf(later.key());
+        write.fired(name);
+        write.timers().put(name, later.atMillis());
+        write.added.add(later);
+        return write.event(Frames.NONE, Write.TIMERS, write.stored.state());
+    }
+
+    String id() {
+        return id;
+    }
+
+    StoredEntity stored() {
+        return stored;
+    }
+
+    /** What the entry does to the timers in the heap. */
+    Effects effects() {
+        return inHeap;
+    }
+
+    private SortedMap<String, Long> timers() {
+        if (timers == null) timers = new TreeMap<>(stored.timers());
+        return timers;
+    }
+
+    /** The decision is that of this timer. Call it first. */
+    void fired(String name) {
+        Long atMillis = timers().remove(name);
+        if (atMillis == null || atMillis == StoredEntity.IN_HEAP) return;
+        ScheduledTimer timer = new ScheduledTimer(EntityIds.timer(id, name), atMillis);
+        removed.add(timer);
+        firesEarliest = timer.compareTo(entities.timers().window().next()) <= 0;
+    }
+
+    void cancel(String name) {
+        String key = EntityIds.timer(id, name);
+        Long atMillis = timers().remove(name);
+        if (atMillis == null) return;
+        if (atMillis == StoredEntity.IN_HEAP) inHeap = inHeap.cancel(key);
+        else removed.add(new ScheduledTimer(key, atMillis));
+    }
+
+    void cancelAll() {
+        List.copyOf(timers().keySet()).forEach(this::cancel);
+    }
+
+    /** Replaces the timer with that name. It is not due before {@code earliestMillis}. */
+    void schedule(String name, Instant at, long earliestMillis) {
+        String key = EntityIds.timer(id, name);
+
+        cancel(name);
+        long atMillis = Math.max(earliestMillis, DecisionEffects.millis(at));
+        timers().put(name, atMillis);
+        added.add(new ScheduledTimer(key, atMillis));
+    }
+
+    boolean changesTimers() {
+        return !added.isEmpty() || (timers != null && !timers.equals(stored.timers()));
+    }
+
+    /**
+     * The last event of the decision.
+     *
+     * @param state that of a deletion is only for watches
+     */
+    EntityEvent event(byte[] event, Write write, byte[] state) {
+        byte[] value = new StoredEntity(state, timers == null ? stored.timers() : timers).value();
+
+        int leftBytes = write == Write.DELETE ? 0 : EntityMap.encodedBytes(id, value);
+        int freedBytes =
+                leftBytes == 0 || storedBytes - leftBytes >= FREED_BYTES_MIN
+                        ? storedBytes - leftBytes
+                        : 0;
+        SideChanges side = new SideChanges(freedBytes, firesEarliest, removed, added);
+        return new EntityEvent(id, event, write, value, side.isEmpty() ? SideChanges.NONE : side);
+    }
+}

@@ -1,0 +1,104 @@
+package io.ringfence.internal.replica.entity;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How many commands an import may have outstanding. Entries between its own show that others write
+ * too. It then proceeds in rounds that take at most twice as long as a single command, and rests
+ * between them. Thread-safe.
+ */
+final class ImportPace {
+    /** Leaves room in the session, which the application on this node shares. */
+    static final int WINDOW_ALONE = 768;
+
+    private static final int ROUND_MIN = 8;
+    private static final int ROUND_MAX = 128;
+
+    /**
+     * Every such round has a single command, which measures what a write takes without the import.
+     */
+    private static final int PROBE_EVERY = 8;
+
+    /**
+     * This many more other entries than in the previous sample are live traffic. Fewer may be the
+     * group's own.
+     */
+    private static final int LIVE_ENTRIES = 4;
+
+    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long YIELD_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** The newest index of the import in each partition; 0 before the first. */
+    private final long[] newest;
+
+    private long sampleStartNanos;
+
+    /** Too high while outcomes have overtaken each other, so only a sample's least value counts. */
+    private long otherEntries;
+
+    private long leastOfSample = Long.MAX_VALUE;
+    private long leastBefore;
+    private long yieldUntilNanos;
+    private long rounds;
+    private int round = ROUND_MIN;
+
+    /** Follows the median of the probes. */
+    private double singleNanos;
+
+    /** It starts by yielding, because it knows nothing yet. */
+    ImportPace(int partitions, long nowNanos) {
+        this.newest = new long[partitions];
+        this.sampleStartNanos = nowNanos;
+        this.yieldUntilNanos = nowNanos + 3 * SAMPLE_NANOS;
+    }
+
+    /** One of the import's commands has that entry. */
+    synchronized void onEntry(int partition, long index, long nowNanos) {
+        if (nowNanos - sampleStartNanos > SAMPLE_NANOS) {
+            sampleStartNanos = nowNanos;
+            endSample(nowNanos);
+        }
+        if (newest[partition] > 0) otherEntries += Math.max(0, index - newest[partition]) - 1;
+        newest[partition] = Math.max(newest[partition], index);
+        leastOfSample = Math.min(leastOfSample, otherEntries);
+    }
+
+    private void endSample(long nowNanos) {
+        if (leastOfSample == Long.MAX_VALUE) return;
+        if (leastOfSample - leastBefore >= LIVE_ENTRIES) yieldUntilNanos = nowNanos + YIELD_NANOS;
+        leastBefore = leastOfSample;
+        leastOfSample = Long.MAX_VALUE;
+    }
+
+    synchronized boolean yields(long nowNanos) {
+        return yieldUntilNanos - nowNanos > 0;
+    }
+
+    /** The size of the next round. */
+    synchronized int round() {
+        return isProbe() ? 1 : round;
+    }
+
+    private boolean isProbe() {
+        return rounds % PROBE_EVERY == 0;
+    }
+
+    /** A round has ended. Returns how long to rest, in nanoseconds. */
+    synchronized long afterRound(long tookNanos) {
+        boolean probe = isProbe();
+        rounds++;
+        if (probe) {
+            singleNanos =
+                    singleNanos == 0
+                            ? tookNanos
+                            : Math.max(
+                                    0.8 * singleNanos,
+                                    Math.min(1.1 * singleNanos, (double) tookNanos));
+            return 0;
+        }
+        int next = tookNanos <= 2 * singleNanos ? round + round / 8 : round - round / 4;
+        round = Math.max(ROUND_MIN, Math.min(ROUND_MAX, next));
+        return Math.min(REST_NANOS_MAX, tookNanos);
+    }
+}

@@ -1,0 +1,186 @@
+package io.ringfence.internal.replica.entity;
+
+import io.ringfence.api.Outcome;
+import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.Repair;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+
+/** Submits the batches of the imports into one group, at an {@link ImportPace}. Not thread-safe. */
+public final class Importer {
+    /** A large state counts as one command for each this many characters. */
+    private static final int COMMAND_CHARS = 512;
+
+    /** A timer counts as this many characters of a state. */
+    private static final int TIMER_CHARS = 64;
+
+    /** A batch that is slow ends early, so that its sender can show progress. */
+    private static final Duration BATCH_TIME = Duration.ofSeconds(1);
+
+    /** A batch after such a pause belongs to another import. */
+    private static final Duration PAUSE = Duration.ofSeconds(5);
+
+    /**
+     * What became of a batch.
+     *
+     * @param done how many of its first commands are applied. Some later ones may be too
+     * @param changed how many of those have changed their entity
+     * @param skipped those of them whose digests do not match
+     * @param failure the outcome of the next command, if it was submitted
+     */
+    public record Result(
+            int done, int changed, List<Skipped> skipped, Optional<Outcome<?>> failure) {}
+
+    /**
+     * A line whose entity has changed or gone since its export.
+     *
+     * @param before how many commands of the batch precede its own
+     */
+    public record Skipped(int before, String id, boolean exists) {}
+
+    private record Sent(String id, int weight, CompletableFuture<Outcome<EntityReply>> outcome) {}
+
+    private final PartitionedClient<Object, EntityReply> group;
+    private final int partitions;
+    private ImportPace pace;
+    private Deadline paceEnd = Deadline.after(Duration.ZERO);
+
+    public Importer(PartitionedClient<Object, EntityReply> group, int partitions) {
+        this.group = group;
+        this.partitions = partitions;
+    }
+
+    /** Blocks until each command that it has submitted has its outcome. */
+    public Result submit(
+            Iterator<Repair.Import> commands, Map<String, String> metadata, Deadline deadline) {
+        if (paceEnd.isOver()) pace = new ImportPace(partitions, System.nanoTime());
+        Batch batch = new Batch(commands, metadata, deadline);
+        try {
+            return batch.run();
+        } finally {
+            paceEnd = Deadline.after(PAUSE);
+        }
+    }
+
+    private static int weight(Repair.Import command) {
+        int chars = command.state().map(state -> state.json().length()).orElse(0);
+        int timers = command.timers().map(Map::size).orElse(0);
+        return 1 + (chars + timers * TIMER_CHARS) / COMMAND_CHARS;
+    }
+
+    private final class Batch {
+        private final Iterator<Repair.Import> commands;
+        private final Map<String, String> metadata;
+        private final Deadline deadline;
+        private final Queue<Sent> sent = new ArrayDeque<>();
+        private final Set<String> ids = new HashSet<>();
+        private final List<Skipped> skipped = new ArrayList<>();
+        private int weight;
+        private int done;
+        private int changed;
+        private Optional<Outcome<?>> failure = Optional.empty();
+
+        Batch(Iterator<Repair.Import> commands, Map<String, String> metadata, Deadline deadline) {
+            this.commands = commands;
+            this.metadata = metadata;
+            this.deadline = deadline;
+        }
+
+        Result run() {
+            Duration half = deadline.left().dividedBy(2);
+            Deadline end = Deadline.after(half.compareTo(BATCH_TIME) < 0 ? half : BATCH_TIME);
+            do {
+                if (pace.yields(System.nanoTime())) {
+                    runRound();
+                } else {
+                    fill(ImportPace.WINDOW_ALONE);
+                    if (!sent.isEmpty()) settleFirst();
+                }
+            } while (hasMore() && !end.isOver());
+            settleAll();
+            return new Result(done, changed, skipped, failure);
+        }
+
+        private void runRound() {
+            settleAll();
+            if (!hasMore()) return;
+            long begun = System.nanoTime();
+            fill(pace.round());
+            settleAll();
+            LockSupport.parkNanos(pace.afterRound(System.nanoTime() - begun));
+        }
+
+        private boolean hasMore() {
+            return failure.isEmpty() && commands.hasNext();
+        }
+
+        private void fill(int window) {
+            while (weight < window && hasMore()) {
+                Repair.Import command = commands.next();
+                // A retry could reverse two commands for one key.
+                while (ids.contains(command.id())) settleFirst();
+                if (failure.isPresent()) return;
+                int own = weight(command);
+                var outcome =
+                        group.submit(command, metadata, deadline.left())
+                                .thenApply(each -> noted(command, each));
+                sent.add(new Sent(command.id(), own, outcome.toCompletableFuture()));
+                ids.add(command.id());
+                weight += own;
+            }
+        }
+
+        /**
+         * In the order of the outcomes, so that a retried command leaves no gap among the entries.
+         */
+        private Outcome<EntityReply> noted(Repair command, Outcome<EntityReply> outcome) {
+            if (outcome instanceof Outcome.Done<EntityReply> applied) {
+                pace.onEntry(
+                        Partition.of(command.id(), partitions),
+                        applied.at().index().value(),
+                        System.nanoTime());
+            }
+            return outcome;
+        }
+
+        private void settleAll() {
+            while (!sent.isEmpty()) settleFirst();
+        }
+
+        private void settleFirst() {
+            Sent first = sent.remove();
+            Outcome<EntityReply> outcome = first.outcome().join();
+            ids.remove(first.id());
+            weight -= first.weight();
+            if (failure.isPresent()) return;
+            if (outcome instanceof Outcome.Done<EntityReply> applied) {
+                count(first.id(), (EntityReply.Repaired) applied.result());
+            } else {
+                failure = Optional.of(outcome);
+            }
+        }
+
+        private void count(String id, EntityReply.Repaired result) {
+            switch (result) {
+                case UNCHANGED -> {}
+                case CHANGED -> changed++;
+                case STALE -> skipped.add(new Skipped(done, id, true));
+                case GONE -> skipped.add(new Skipped(done, id, false));
+            }
+            done++;
+        }
+    }
+}

@@ -1,0 +1,388 @@
+package io.ringfence.internal.replica.entity.store;
+
+import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.Run;
+import io.ringfence.internal.replica.entity.store.ChangeLog.Change;
+import io.ringfence.protocol.internal.effects.ScheduledTimer;
+import io.ringfence.protocol.internal.effects.StateUnavailable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * The stored values of a partition's entities by id, and their timers: recent changes in the heap,
+ * over the replica's current {@link EntityTable} (ADR 0009). A value is immutable and thread-safe.
+ *
+ * <p>The changes are counted. The heap has those after some count, the floor. Every table whose
+ * count lies between the floor and this value's count gives the same results. With any other table,
+ * a read that the heap cannot answer throws {@link StateUnavailable}.
+ */
+@SuppressWarnings("ReferenceEquality") // tables have an identity
+public final class EntityMap {
+    /** Limits the pause in which a log's arrays grow. */
+    private static final int LAYER_CHANGES_MAX = 1 << 20;
+
+    /**
+     * What the last decision has changed, and by about how much all have grown the entries.
+     *
+     * @param id null unless the decision has changed an entity
+     * @param heapBytes what its changes take in the heap
+     * @param grownBytes counts an overwrite as growth
+     * @param storedGrownBytes that figure in the state of the current table. All states share it
+     */
+    private record Tally(String id, int heapBytes, long grownBytes, AtomicLong storedGrownBytes) {
+        Tally after(String changed, List<Change> changes) {
+            long grown = grownBytes;
+            for (int i = 0; i < changes.size(); i++) {
+                Change each = changes.get(i);
+                int freed = each.freedBytes();
+                grown += freed > 0 ? -freed : each.key().length + each.value().length;
+            }
+            return new Tally(changed, ChangeLayer.bytesOf(changes), grown, storedGrownBytes);
+        }
+    }
+
+    private final EntityTable.Source source;
+    private final long count;
+    private final ChangeLayer newest;
+
+    /** The newest comes first. */
+    private final List<SharedLayer> layers;
+
+    private final Tally tally;
+
+    private final StoredTimers timers;
+
+    private EntityMap(
+            EntityTable.Source source,
+            long count,
+            ChangeLayer newest,
+            List<SharedLayer> layers,
+            Tally tally,
+            StoredTimers timers) {
+        this.source = source;
+        this.count = count;
+        this.newest = newest;
+        this.layers = layers;
+        this.tally = tally;
+        this.timers = timers;
+    }
+
+    /** Without a table, so it keeps all entities in the heap. */
+    public static EntityMap empty() {
+        return over(null, 0, StoredTimers.NONE);
+    }
+
+    /** The state of the table with that count; the empty state for 0. */
+    static EntityMap over(EntityTable.Source source, long count, StoredTimers timers) {
+        Tally none = new Tally(null, 0, 0, new AtomicLong());
+        return new EntityMap(source, count, ChangeLayer.after(count), List.of(), none, timers);
+    }
+
+    /** For a state that was decoded into the heap. */
+    EntityMap counting(long changes) {
+        return new EntityMap(source, changes, newest, layers, tally, timers);
+    }
+
+    long count() {
+        return count;
+    }
+
+    /** The state from which on snapshots have nothing that was replaced or deleted before. */
+    public EntityMap merged() {
+        return with(List.of(new Change(Frames.NONE, Frames.NONE, 0)), null, timers);
+    }
+
+    /**
+     * Null if there is no such entity. Blocks unless {@link #isInMemory}. Do not change the array.
+     *
+     * @throws StateUnavailable if the replica's table is damaged, or does not fit this value
+     */
+    public byte[] get(String id) {
+        byte[] changed = changed(id);
+        if (changed != null) return changed.length == 0 ? null : changed;
+        while (true) {
+            EntityTable table = table(floor());
+            try {
+                return table == null ? null : table.get(id);
+            } catch (StateUnavailable e) {
+                if (source.current() == table) throw e;
+            }
+        }
+    }
+
+    /** Whether {@link #get} would return or throw without reading the disk. */
+    public boolean isInMemory(String id) {
+        long floor = floor();
+        if (floor == 0) return true;
+        EntityTable table = source.current();
+        return !fits(table, floor) || table.isInMemory(id) || changed(id) != null;
+    }
+
+    /** False if the replica's table is too old or too new for this value. */
+    public boolean isReadable() {
+        long floor = floor();
+        return floor == 0 || fits(source.current(), floor);
+    }
+
+    private byte[] changed(String id) {
+        byte[] key = EntityPages.key(id);
+        long hash = ChangeLog.hash(key);
+        byte[] found = newest.get(key, hash);
+        for (int i = 0; found == null && i < layers.size(); i++) {
+            ChangeLayer changes = layers.get(i).changes();
+            if (changes == null) break;
+            found = changes.get(key, hash);
+        }
+        return found;
+    }
+
+    /** It only rises, so it is safe to ask for it after looking at the changes. */
+    private long floor() {
+        long floor = newest.from();
+        for (int i = 0; i < layers.size(); i++) {
+            ChangeLayer changes = layers.get(i).changes();
+            if (changes == null) break;
+            floor = changes.from();
+        }
+        return floor;
+    }
+
+    private boolean fits(EntityTable table, long floor) {
+        return table != null && floor <= table.count() && table.count() <= count;
+    }
+
+    /** Null if the heap has all changes. */
+    private EntityTable table(long floor) {
+        if (floor == 0) return null;
+        EntityTable table = source.current();
+        if (fits(table, floor)) return table;
+        throw replaced();
+    }
+
+    static StateUnavailable replaced() {
+        return new StateUnavailable("the replica has replaced the segments of this state");
+    }
+
+    /** Stores a value, or deletes the entity if that is null or empty. Never reads the table. */
+    public EntityMap with(String id, byte[] value) {
+        return with(id, value, SideChanges.NONE);
+    }
+
+    public EntityMap with(String id, byte[] value, SideChanges side) {
+        Change change =
+                new Change(
+                        EntityPages.key(id),
+                        value == null ? Frames.NONE : value,
+                        side.freedBytes());
+        if (!side.hasTimers()) return with(List.of(change), id, timers);
+        List<Change> all = new ArrayList<>();
+        StoredTimers after = timers.after(side, all);
+        all.add(change);
+        return with(all, id, after);
+    }
+
+    private EntityMap with(List<Change> added, String id, StoredTimers after) {
+        ChangeLayer changes = newest.with(added);
+        long to = count + added.size();
+        List<SharedLayer> needed = uncovered();
+        Tally now = tally.after(id, added);
+        // A replica ends a layer where its leader did, so that the heap has each change once.
+        SharedLayer ended = changes.log().ended();
+        ChangeLayer next = ended == null ? null : ended.after(changes);
+        if (next == null) {
+            if (!isFull(changes, needed)) {
+                changes.log().continueAt(changes.length());
+                return new EntityMap(source, to, changes, needed, now, after);
+            }
+            ended = new SharedLayer(changes, to);
+            next = ended.after(changes);
+            changes.log().end(ended);
+        }
+        List<SharedLayer> more = new ArrayList<>(needed);
+        more.add(0, ended);
+        return new EntityMap(source, to, next, List.copyOf(more), now, after);
+    }
+
+    private List<SharedLayer> uncovered() {
+        EntityTable table = layers.isEmpty() ? null : source.current();
+        if (table == null || layers.get(layers.size() - 1).to() > table.count()) return layers;
+        return layers.stream().filter(layer -> layer.to() > table.count()).toList();
+    }
+
+    /** Layers grow with their sum, so that they are few, and a snapshot frees most of them. */
+    private boolean isFull(ChangeLayer changes, List<SharedLayer> earlier) {
+        if (source == null) return false;
+        long keptBytes = source.keptBytes();
+        if (keptBytes == 0 || changes.length() >= LAYER_CHANGES_MAX) return true;
+        return changes.bytes() > keptBytes
+                && changes.bytes() > bytesOf(earlier) / 4
+                && !changes.log().wasContinued(changes.length());
+    }
+
+    private static long bytesOf(List<SharedLayer> layers) {
+        long bytes = 0;
+        for (int i = 0; i < layers.size(); i++) {
+            ChangeLayer changes = layers.get(i).changes();
+            if (changes != null) bytes += changes.bytes();
+        }
+        return bytes;
+    }
+
+    /** An estimate of what the changes take in the heap. */
+    public long heapBytes() {
+        return newest.bytes() + bytesOf(layers);
+    }
+
+    /** An estimate of what the decision after that value adds to the heap, until a snapshot. */
+    public int changeBytes(EntityMap before) {
+        return count == before.count ? 0 : tally.heapBytes();
+    }
+
+    /** About how much smaller the entries are than in the current table; negative if larger. */
+    public long shrunkBytes() {
+        return tally.storedGrownBytes().get() - tally.grownBytes();
+    }
+
+    /**
+     * Called when the table of this value has become the current one. Frees its layers in all
+     * values that share them, so that a group without writes frees them too.
+     */
+    public void release() {
+        for (SharedLayer layer : layers) layer.release();
+        tally.storedGrownBytes().set(tally.grownBytes());
+    }
+
+    /**
+     * How much larger the encoded state is than before one decision, which changes one entity. It
+     * reads what that decision has just read.
+     */
+    public long growthBytes(EntityMap before) {
+        if (count == before.count) return 0;
+        String id = tally.id();
+        return (long) encodedBytes(id, get(id)) - encodedBytes(id, before.get(id));
+    }
+
+    /**
+     * Whether the decision after that value was a deletion, even of an entity that did not exist.
+     */
+    public boolean hasDeleted(EntityMap before) {
+        return count != before.count && get(tally.id()) == null;
+    }
+
+    public static int encodedBytes(String id, byte[] value) {
+        return value == null || value.length == 0 ? 0 : id.length() + value.length;
+    }
+
+    public StoredTimers timers() {
+        return timers;
+    }
+
+    /** An equal state whose window of timers has a later horizon. Blocks. */
+    public EntityMap withMoreTimers() {
+        StoredTimers more = timers.reading(scan(StoredTimers.key(timers.window().horizon())));
+        return new EntityMap(source, count, newest, layers, tally, more);
+    }
+
+    /**
+     * An equal state with the timers that {@link #withMoreTimers} has read for an earlier one.
+     * Empty if the heap no longer has the changes since then. Never reads the table.
+     */
+    public Optional<EntityMap> withTimersOf(EntityMap earlier) {
+        List<ChangeLayer> all = inHeap();
+        if (all.get(all.size() - 1).from() > earlier.count) return Optional.empty();
+        HeapChanges changes = new HeapChanges(all, earlier.count);
+        Run since = changes.sorted(0, changes.size()).from(new byte[] {0});
+        StoredTimers more = timers.with(earlier.timers.window(), since);
+        return Optional.of(new EntityMap(source, count, newest, layers, tally, more));
+    }
+
+    /** The stored timers from that position on, in the order in which they fire. Blocks. */
+    public Stream<ScheduledTimer> timersFrom(ScheduledTimer position) {
+        if (timers.all().count() == 0) return Stream.empty();
+        return scan(StoredTimers.key(position)).withoutDeletions().stream(
+                StoredTimers::isTimer, StoredTimers::timer);
+    }
+
+    /** The entities from that id on, in the order of {@link String#compareTo}. Blocks. */
+    public Iterator<Map.Entry<String, byte[]>> from(String id) {
+        byte[] key = EntityPages.key(id);
+        return scan(key.length == 0 || key[0] == 0 ? StoredTimers.END : key)
+                .withoutDeletions()
+                .stream(any -> true, each -> Map.entry(each.id(), each.value()))
+                .iterator();
+    }
+
+    /** Later calls, also on later values, reuse most of the sorting. */
+    private Run scan(byte[] fromKey) {
+        List<ChangeLayer> all = inHeap();
+        long floor = all.get(all.size() - 1).from();
+        return new EntityScan(
+                fromKey,
+                all.stream().flatMap(layer -> layer.sorted().stream()).toList(),
+                () -> table(floor));
+    }
+
+    /** The newest come first. */
+    List<ChangeLayer> inHeap() {
+        List<ChangeLayer> all = new ArrayList<>(List.of(newest));
+        for (SharedLayer layer : layers) {
+            ChangeLayer changes = layer.changes();
+            if (changes == null) break;
+            all.add(changes);
+        }
+        return all;
+    }
+
+    /**
+     * All entries as {@link EntityPages}. Sorts only the changes that the current table lacks, and
+     * keeps nothing. Blocks.
+     */
+    Iterator<byte[]> records() {
+        List<ChangeLayer> all = inHeap();
+        long floor = all.get(all.size() - 1).from();
+        EntityTable table = source == null ? null : source.current();
+        long covered = fits(table, floor) ? table.count() : floor;
+        HeapChanges changes = new HeapChanges(all, covered);
+        Run entries =
+                new EntityScan(
+                        Frames.NONE,
+                        List.of(changes.sorted(0, changes.size())),
+                        () -> table(covered));
+        return EntityPages.records(count, entries.withoutDeletions());
+    }
+
+    /** Reads all entities, unless the counts differ. */
+    @Override
+    public boolean equals(Object other) {
+        return other == this
+                || (other instanceof EntityMap that && count == that.count && has(that.records()));
+    }
+
+    boolean has(Iterator<byte[]> records) {
+        return areEqual(records(), records);
+    }
+
+    static boolean areEqual(Iterator<byte[]> own, Iterator<byte[]> records) {
+        while (own.hasNext()) {
+            if (!records.hasNext() || !Arrays.equals(own.next(), records.next())) return false;
+        }
+        return !records.hasNext();
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(count);
+    }
+
+    @Override
+    public String toString() {
+        return "the entities after " + count + " changes";
+    }
+}

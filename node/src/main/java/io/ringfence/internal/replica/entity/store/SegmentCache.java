@@ -1,0 +1,155 @@
+package io.ringfence.internal.replica.entity.store;
+
+import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.Level;
+import io.ringfence.internal.replica.entity.levels.Segment;
+import io.ringfence.internal.replica.entity.levels.SegmentIndex;
+import io.ringfence.internal.replica.entity.levels.SegmentLayout;
+import io.ringfence.internal.replica.entity.levels.SegmentSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Finds single entries in the segments of one layout, within a limit of heap. A layout that fits
+ * keeps the pages of each segment that was read. Of a larger one only indexes stay, from the top
+ * level down, because each read visits those levels. Thread-safe.
+ */
+final class SegmentCache {
+    private static final ThreadLocal<byte[]> PAGE =
+            ThreadLocal.withInitial(() -> new byte[8 << 10]);
+
+    /** What is known of one segment. Successive layouts share it. */
+    private static final class Slot {
+        private final Segment segment;
+        private final boolean keepsIndex;
+        private volatile SegmentIndex index;
+        private volatile HashedPages pages;
+
+        Slot(Segment segment, boolean keepsIndex) {
+            this.segment = segment;
+            this.keepsIndex = keepsIndex;
+        }
+    }
+
+    private final List<Level> levels;
+    private final SegmentSource source;
+    private final boolean keepsPages;
+
+    /** By level, and by segment. */
+    private final Slot[][] slots;
+
+    private final long sizeBytes;
+    private volatile boolean complete;
+
+    /**
+     * @param keptBytes pages may take twice as much. Indexes leave a quarter of that to {@link
+     *     EntityCache}
+     * @param previous may be null
+     */
+    SegmentCache(
+            SegmentLayout layout, SegmentSource source, long keptBytes, SegmentCache previous) {
+        this.levels = layout.levels();
+        this.source = source;
+        long allBytes =
+                layout.segments().stream()
+                        .mapToLong(each -> each.pageBytes() + HashedPages.heapBytes(each.entries()))
+                        .sum();
+        this.keepsPages = allBytes <= 2 * keptBytes;
+        Map<Segment, Slot> known = new HashMap<>();
+        if (previous != null && previous.keepsPages == keepsPages) {
+            previous.all().forEach(slot -> known.put(slot.segment, slot));
+        }
+        this.slots = new Slot[levels.size()][];
+        long indexBytes = 0;
+        for (int level = 0; level < slots.length; level++) {
+            List<Segment> segments = levels.get(level).segments();
+            slots[level] = new Slot[segments.size()];
+            for (int i = 0; i < segments.size(); i++) {
+                Segment each = segments.get(i);
+                boolean keepsIndex =
+                        !keepsPages && indexBytes + each.indexBytes() <= keptBytes * 3 / 2;
+                if (keepsIndex) indexBytes += each.indexBytes();
+                Slot old = known.get(each);
+                slots[level][i] =
+                        old != null && old.keepsIndex == keepsIndex
+                                ? old
+                                : new Slot(each, keepsIndex);
+            }
+        }
+        this.sizeBytes = keepsPages ? allBytes : indexBytes;
+        this.complete = hasAllPages();
+    }
+
+    private Stream<Slot> all() {
+        return Stream.of(slots).flatMap(Stream::of);
+    }
+
+    private boolean hasAllPages() {
+        return all().allMatch(slot -> slot.pages != null);
+    }
+
+    boolean fits(long keptBytes) {
+        return sizeBytes <= 2 * keptBytes;
+    }
+
+    boolean keepsPages() {
+        return keepsPages;
+    }
+
+    /** Whether no key needs the disk. */
+    boolean isComplete() {
+        return complete;
+    }
+
+    boolean isInMemory(byte[] key) {
+        if (complete || !keepsPages) return complete;
+        for (int level = 0; level < slots.length; level++) {
+            Slot slot = slot(level, key);
+            if (slot != null && slot.pages == null) return false;
+        }
+        return true;
+    }
+
+    private Slot slot(int level, byte[] key) {
+        int number = levels.get(level).segmentOf(key);
+        return number < 0 ? null : slots[level][number];
+    }
+
+    /** Null if there is no such entry. Afterwards {@link #isInMemory} holds, if pages are kept. */
+    byte[] get(byte[] key) {
+        boolean loads = keepsPages && !complete;
+        byte[] found = null;
+        for (int level = 0; level < slots.length && (found == null || loads); level++) {
+            Slot slot = slot(level, key);
+            if (slot == null) continue;
+            byte[] value = keepsPages ? pages(slot).find(key) : read(slot, key);
+            if (found == null) found = value;
+        }
+        return found == null || found.length == 0 ? null : found;
+    }
+
+    private HashedPages pages(Slot slot) {
+        HashedPages known = slot.pages;
+        if (known != null) return known;
+        synchronized (slot) {
+            if (slot.pages == null) slot.pages = HashedPages.read(source, slot.segment);
+        }
+        complete = hasAllPages();
+        return slot.pages;
+    }
+
+    private byte[] read(Slot slot, byte[] key) {
+        SegmentIndex index = slot.index;
+        if (index == null) {
+            index = SegmentIndex.read(source, slot.segment);
+            if (slot.keepsIndex) slot.index = index;
+        }
+        int page = index.pageOf(key);
+        int length = index.length(page, page + 1);
+        byte[] into = length <= PAGE.get().length ? PAGE.get() : new byte[length];
+        index.readPages(source, page, page + 1, into);
+        return EntityPages.find(into, length, key);
+    }
+}

@@ -1,0 +1,93 @@
+package io.ringfence.internal.replica.entity.store;
+
+import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.protocol.internal.effects.ScheduledTimer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * What a write does besides storing its entity. The leader logs it, because a replica applies a
+ * write without reading the previous value.
+ *
+ * @param freedBytes by how much the entity has shrunk, so that the disk gets its space back; 0 if
+ *     that is little
+ * @param fires whether the first removed timer was due, and the earliest of all stored timers. One
+ *     that fires before earlier ones is only removed
+ * @param removed stored timers. Their failures are not recorded
+ * @param added stored timers, which follow the removals
+ */
+public record SideChanges(
+        int freedBytes, boolean fires, List<ScheduledTimer> removed, List<ScheduledTimer> added) {
+    public static final SideChanges NONE = new SideChanges(0, false, List.of(), List.of());
+
+    /** The first byte of a timer's frame. A postponed one has its failures after its time. */
+    private static final byte REMOVED = 'R';
+
+    private static final byte FIRED = 'F';
+    private static final byte ADDED = 'A';
+    private static final byte POSTPONED = 'P';
+
+    /**
+     * The freed bytes, and a frame for each timer, which is no larger than that timer in its
+     * entity.
+     */
+    public byte[] encode() {
+        List<byte[]> parts = new ArrayList<>();
+        parts.add(ByteBuffer.allocate(Integer.BYTES).putInt(freedBytes).array());
+        for (ScheduledTimer each : removed) {
+            parts.add(encode(fires && parts.size() == 1 ? FIRED : REMOVED, each));
+        }
+        for (ScheduledTimer each : added) {
+            parts.add(encode(each.failures() > 0 ? POSTPONED : ADDED, each));
+        }
+        return Frames.join(parts.toArray(byte[][]::new));
+    }
+
+    private static byte[] encode(byte kind, ScheduledTimer timer) {
+        byte[] name = Frames.bytes(EntityIds.nameOf(timer.key()));
+        ByteBuffer bytes =
+                ByteBuffer.allocate(
+                                1
+                                        + Long.BYTES
+                                        + (kind == POSTPONED ? Integer.BYTES : 0)
+                                        + name.length)
+                        .put(kind)
+                        .putLong(timer.atMillis());
+        if (kind == POSTPONED) bytes.putInt(timer.failures());
+        return bytes.put(name).array();
+    }
+
+    /** Of the entity with that id. */
+    public static SideChanges decode(String id, byte[] bytes) {
+        List<byte[]> parts = Frames.split(bytes, 1);
+        List<ScheduledTimer> removed = new ArrayList<>();
+        List<ScheduledTimer> added = new ArrayList<>();
+        for (byte[] part : parts.subList(1, parts.size())) {
+            ByteBuffer in = ByteBuffer.wrap(part);
+            byte kind = in.get();
+            long atMillis = in.getLong();
+            int failures = kind == POSTPONED ? in.getInt() : 0;
+            String name = Frames.text(Arrays.copyOfRange(part, in.position(), part.length));
+            (kind == REMOVED || kind == FIRED ? removed : added)
+                    .add(new ScheduledTimer(EntityIds.timer(id, name), atMillis, failures));
+        }
+        boolean fires = parts.size() > 1 && parts.get(1)[0] == FIRED;
+        return new SideChanges(ByteBuffer.wrap(parts.get(0)).getInt(), fires, removed, added);
+    }
+
+    /** Whether a timer has failed, and is stored again for later. */
+    public boolean postpones() {
+        return added.size() == 1 && added.get(0).failures() > 0;
+    }
+
+    public boolean hasTimers() {
+        return !removed.isEmpty() || !added.isEmpty();
+    }
+
+    public boolean isEmpty() {
+        return freedBytes == 0 && !hasTimers();
+    }
+}

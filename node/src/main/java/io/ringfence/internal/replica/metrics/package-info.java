@@ -1,0 +1,2 @@
+/** The Micrometer meters of a group. */
+package io.ringfence.internal.replica.metrics;

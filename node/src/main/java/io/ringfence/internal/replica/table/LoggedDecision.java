@@ -1,0 +1,71 @@
+package io.ringfence.internal.replica.table;
+
+import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.internal.replica.entity.EntityEvent;
+import io.ringfence.internal.replica.entity.StoredEntity;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.internal.effects.Envelope;
+import io.ringfence.protocol.internal.log.Content;
+import io.ringfence.protocol.internal.log.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A decision of one entity, copied out of the log.
+ *
+ * @param command its type; empty for a timer, or if the leader did not log it
+ * @param events the user's JSON; empty if there were events, which the leader did not log
+ * @param state present if the decision changed the state: the stored bytes, or none for a deletion
+ */
+record LoggedDecision(
+        EntryId entry,
+        long stampMillis,
+        String key,
+        Optional<String> command,
+        Optional<String> timer,
+        Map<String, String> metadata,
+        Optional<List<byte[]>> events,
+        Optional<String> rejection,
+        Optional<byte[]> state) {
+    /** Empty unless the entry is a decision of an entity whose id has that prefix. */
+    static Optional<LoggedDecision> of(Entry entry, String prefix) {
+        if (!(entry.content() instanceof Content.Decided decided)) return Optional.empty();
+        // A held message is decided later, by an entry of its own.
+        if (Envelope.heldFor(decided.metadata()).isPresent()) return Optional.empty();
+        if (EntityEvent.postpones(decided)) return Optional.empty();
+        return EntityEvent.deciderOf(decided)
+                .filter(id -> id.startsWith(prefix))
+                .map(id -> of(entry, decided, EntityIds.key(id)));
+    }
+
+    private static LoggedDecision of(Entry entry, Content.Decided decided, String key) {
+        List<byte[]> events = new ArrayList<>();
+        Optional<byte[]> state = Optional.empty();
+        boolean applied = false;
+        for (Payload stored : decided.events()) {
+            EntityEvent event = EntityEvent.CODEC.decode(stored.toByteArray());
+            if (event.hasEvent()) events.add(event.event());
+            if (event.write() == EntityEvent.Write.PUT) {
+                state = Optional.of(StoredEntity.of(event.value()).state());
+            } else if (event.write() == EntityEvent.Write.DELETE) {
+                state = Optional.of(new byte[0]);
+            }
+            applied = state.isPresent() && event.value().length > 0;
+        }
+        String type = decided.commandType().split("/", 2)[0];
+        boolean unlogged = applied && events.isEmpty() && type.isEmpty();
+        return new LoggedDecision(
+                entry.id(),
+                entry.stampMillis(),
+                key,
+                Optional.of(type).filter(name -> !name.isEmpty()),
+                decided.effects().fired().map(EntityIds::nameOf),
+                decided.metadata().values(),
+                unlogged ? Optional.empty() : Optional.of(events),
+                decided.refusal(),
+                state);
+    }
+}

@@ -1,2 +1,0 @@
-/** The actors that accept, route and serve client requests. */
-package io.ringfence.internal.request;

@@ -1,6 +1,0 @@
-package io.ringfence.internal.runtime;
-
-import akka.actor.CoordinatedShutdown;
-
-/** The shutdown reason of an actor system that is to be replaced by a new one. */
-record Rejoin(String cause) implements CoordinatedShutdown.Reason {}

@@ -1,2 +1,0 @@
-/** Internal: follows the log of a partition into a table of states (ADR 0082). */
-package io.ringfence.internal.table;

@@ -1,2 +1,0 @@
-/** Internal: the encodings of the protocol's events, states and messages. */
-package io.ringfence.persistence.codec;

@@ -1,8 +1,0 @@
-package io.ringfence.persistence.inspection;
-
-/** An inspection cannot continue. The message is written for the operator. */
-public final class InspectionFailure extends RuntimeException {
-    InspectionFailure(String message, Throwable cause) {
-        super(message, cause);
-    }
-}

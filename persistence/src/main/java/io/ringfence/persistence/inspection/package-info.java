@@ -1,2 +1,0 @@
-/** Internal: reads the journal of a stopped node for {@code ringfence journal}. */
-package io.ringfence.persistence.inspection;

@@ -1,0 +1,2 @@
+/** Internal: client sessions, which ensure that a retried command is applied only once. */
+package io.ringfence.protocol.internal.session;

@@ -1,2 +1,0 @@
-/** The rules of partitions: their placement, their moves, and the messages between them. */
-package io.ringfence.protocol.partition;

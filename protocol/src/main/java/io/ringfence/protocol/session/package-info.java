@@ -1,2 +1,0 @@
-/** Internal: client sessions, which ensure that a retried command is applied only once. */
-package io.ringfence.protocol.session;
