@@ -200,7 +200,7 @@
                             <doclint>all,-missing</doclint>
                             <quiet>true</quiet>
                             <notimestamp>true</notimestamp>
-                            <!-- Hidden types are read from the module's jar: javadoc 17 fails on the sources of some. -->
+                            <!-- Internal types are read from the module's jar: javadoc 17 fails on the sources of some. -->
                             <additionalOptions>-sourcepath ''</additionalOptions>
                             <additionalDependencies>
                                 <dependency>
@@ -209,48 +209,10 @@
                                     <version>${project.version}</version>
                                 </dependency>
                             </additionalDependencies>
-                            <!-- What the manual names, and the values that users build or match. All other types are hidden. -->
-                            <sourceFileIncludes>
-                                <include>%regex[(?x)io/ringfence/(package-info | Group | GroupBackup | GroupHandle
-                                    | GuardedTls | HostedGroup | HostedPartitions | LeaderTask | Readiness | Registration
-                                    | ReplicaHost | ReplicaSetup | ReplicaStatus | Ringfence | RingfenceConfig).java]</include>
-                                <include>%regex[(?x)io/ringfence/api/(package-info | AkkaCodec | Applied | Change
-                                    | Changes | Codec | Consistency | Context | Decision | Effects | EventCodec
-                                    | EventSourced | GroupClient | GroupMessage | GroupSession | HashTrieMap | JsonCodec
-                                    | JsonMapping | NotDone | Outcome | Partitioned | PartitionedClient
-                                    | RingfenceClient | SnapshotCodec | StateMachine | Submitter
-                                    | WatchEnded).java]</include>
-                                <include>%regex[(?x)io/ringfence/api/coordination/(package-info | FencingTokens
-                                    | LeaseGroupSetup | RingfenceLease).java]</include>
-                                <include>%regex[(?x)io/ringfence/app/(package-info | Main).java]</include>
-                                <include>%regex[(?x)io/ringfence/client/(package-info | Change | Check | ClientSettings
-                                    | EntryId | HeldLease | KeyValue | Lease | Listing | NotDone | Operation | Outcome
-                                    | PutOption | Registry | RegistryClient | Rejection | Session | Timestamps
-                                    | Transaction | TransactionResult | Watch).java]</include>
-                                <include>%regex[(?x)io/ringfence/entity/(package-info | Entity | EntityClient
-                                    | EntityMessage | EntityResult).java]</include>
-                                <include>%regex[(?x)io/ringfence/fence/(package-info | TermFenceFile | TermFenceTable
-                                    | TokenFenceTable).java]</include>
-                                <include>%regex[(?x)io/ringfence/http/(package-info | HttpListening | OperatorHttp
-                                    | Token | WatchRoute).java]</include>
-                                <include>%regex[(?x)io/ringfence/http/tls/(package-info | PemFiles
-                                    | ServerTls).java]</include>
-                                <include>%regex[(?x)io/ringfence/machines/(package-info | AtomicCounter | CounterCommand
-                                    | CounterReply | Lease | LeaseCommand | LeaseHolder | LeaseReply | Registry
-                                    | RegistryCommand | RegistryReply | Suite | TimestampCommand | TimestampReply
-                                    | Transaction | TransactionReply | WriterLease).java]</include>
-                                <include>%regex[(?x)io/ringfence/table/(package-info | StateTable)\.java]</include>
-                                <include>%regex[(?x)io/ringfence/outbox/(package-info | DeliveryPolicy | Outbox | OutboxStatus
-                                    | EntityOutbox | Published).java]</include>
-                                <include>%regex[(?x)io/ringfence/persistence/(package-info | Database).java]</include>
-                                <include>%regex[(?x)io/ringfence/protocol/(package-info | EntryId | Index | MemberChange
-                                    | Members | NamedMembers | Rejection | ReplicaId | ServingState | Term | TermFence
-                                    | TokenFence).java]</include>
-                                <include>%regex[(?x)io/ringfence/spring/(package-info | ReplicaSetupCustomizer
-                                    | RingfenceAutoConfiguration | RingfenceTest).java]</include>
-                                <include>%regex[(?x)io/ringfence/testkit/(package-info | MachineCheck
-                                    | EntityCheck | EntityRun | MachineRun | PartitionedRun).java]</include>
-                            </sourceFileIncludes>
+                            <sourceFileExcludes>
+                                <sourceFileExclude>**/internal/**</sourceFileExclude>
+                                <sourceFileExclude>**/proto/**</sourceFileExclude>
+                            </sourceFileExcludes>
                         </configuration>
                         <executions>
                             <execution>

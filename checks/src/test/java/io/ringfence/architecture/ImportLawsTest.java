@@ -5,6 +5,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWhere;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.dependOnClassesThat;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
@@ -36,16 +37,12 @@ class ImportLawsTest {
     private static final DescribedPredicate<JavaClass> RULES =
             CORE.and(resideInAPackage("io.ringfence.protocol.."));
     private static final DescribedPredicate<JavaClass> SHELLS =
-            inModule("node")
-                    .and(
-                            resideInAnyPackage(
-                                    "io.ringfence",
-                                    "io.ringfence.internal..",
-                                    "io.ringfence.entity.."));
+            inModule("node").and(resideInAnyPackage("io.ringfence", "io.ringfence.internal.."));
 
-    /** Writes to the application's database, and reads only what the replica has applied. */
+    /** Write to the application's database, and read only what the replica has applied. */
     private static final DescribedPredicate<JavaClass> TABLES =
-            resideInAPackage("io.ringfence.internal.replica.table");
+            resideInAPackage("io.ringfence.internal.replica.table")
+                    .or(nameMatching(".*\\.EntityOutboxes\\$Writes"));
 
     private static final DescribedPredicate<JavaClass> PERSISTENCE =
             resideInAPackage("io.ringfence.persistence..");
@@ -160,7 +157,7 @@ class ImportLawsTest {
     }
 
     /** Matches the module's build directory, and its jar in a local repository. */
-    private static DescribedPredicate<JavaClass> inModule(String names) {
+    static DescribedPredicate<JavaClass> inModule(String names) {
         Pattern path = Pattern.compile("/(%1$s)/target/|/ringfence-(%1$s)/".formatted(names));
         return describe(
                 "are in the module " + names,

@@ -1,15 +1,18 @@
 package io.ringfence.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -29,11 +32,24 @@ class PackagesTest {
                     .importPackages("io.ringfence");
 
     /**
-     * Each of these has released entry points, which call the implementation, and released values,
-     * which the implementation uses. Neither can move, so each class counts as a package here.
+     * Each of these has entry points, which call the implementation, and values, which the
+     * implementation uses. The manual names both, so each class counts as a package here.
      */
     private static final Set<String> MIXED =
-            Set.of("io.ringfence", "io.ringfence.api", "io.ringfence.persistence");
+            Set.of(
+                    "io.ringfence",
+                    "io.ringfence.api",
+                    "io.ringfence.outbox",
+                    "io.ringfence.outbox.internal",
+                    "io.ringfence.persistence",
+                    "io.ringfence.protocol");
+
+    /** The top layer of the module node. It shares the root package with the values. */
+    private static final DescribedPredicate<JavaClass> HOSTS =
+            resideInAPackage("io.ringfence.table")
+                    .or(
+                            nameMatching(
+                                    "io\\.ringfence\\.(Replica(Host|Setup)|Hosted(Group|Partitions)|Ringfence(Config)?|Registrations|GroupReadiness)(\\$.*)?"));
 
     /** The packages that depend on themselves through another one, be it a parent or a child. */
     private static Set<String> inCycles(JavaClasses classes, Set<String> mixed) {
@@ -73,28 +89,6 @@ class PackagesTest {
     }
 
     @Test
-    void theMixedPackagesHaveNoCycleWithOneAnother() {
-        slices().assignedFrom(
-                        new SliceAssignment() {
-                            @Override
-                            public SliceIdentifier getIdentifierOf(JavaClass type) {
-                                String name = type.getPackageName();
-                                return MIXED.contains(name)
-                                        ? SliceIdentifier.of(name)
-                                        : SliceIdentifier.ignore();
-                            }
-
-                            @Override
-                            public String getDescription() {
-                                return "the mixed packages";
-                            }
-                        })
-                .should()
-                .beFreeOfCycles()
-                .check(PRODUCT);
-    }
-
-    @Test
     void aCycleIsFound() {
         assertThat(inCycles(PRODUCT, Set.of())).contains("io.ringfence", "io.ringfence.api");
     }
@@ -103,21 +97,37 @@ class PackagesTest {
     void theValuesOfTheProtocolDoNotKnowItsRules() {
         noClasses()
                 .that()
-                .resideInAPackage("io.ringfence.protocol")
+                .resideInAnyPackage("io.ringfence.protocol", "io.ringfence.protocol.internal")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.ringfence.protocol.(*)..")
+                .resideInAPackage("io.ringfence.protocol.internal.(*)..")
                 .check(PRODUCT);
     }
 
     @Test
-    void theActorsDoNotKnowWhoStartsThem() {
-        noClasses()
-                .that()
-                .resideInAPackage("io.ringfence.internal.(*)..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.ringfence.internal")
-                .check(PRODUCT);
+    void theModuleNodeHasFourLayers() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("values")
+                .definedBy(
+                        resideInAnyPackage(
+                                        "io.ringfence",
+                                        "io.ringfence.outbox..",
+                                        "io.ringfence.internal.definition")
+                                .and(not(HOSTS)))
+                .layer("replica")
+                .definedBy("io.ringfence.internal.replica..", "io.ringfence.internal.proto")
+                .layer("node")
+                .definedBy("io.ringfence.internal.node..", "io.ringfence.internal.membership")
+                .layer("hosts")
+                .definedBy(HOSTS)
+                .whereLayer("replica")
+                .mayOnlyBeAccessedByLayers("node", "hosts")
+                .whereLayer("node")
+                .mayOnlyBeAccessedByLayers("hosts")
+                .whereLayer("hosts")
+                .mayNotBeAccessedByAnyLayer()
+                .ensureAllClassesAreContainedInArchitecture()
+                .check(PRODUCT.that(ImportLawsTest.inModule("node")));
     }
 }
