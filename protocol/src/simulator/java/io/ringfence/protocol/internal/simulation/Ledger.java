@@ -172,6 +172,11 @@ final class Ledger {
         origin = EntryId.ZERO;
     }
 
+    /** Called when the replicas start with the disks of a group that exists. */
+    void onGiven() {
+        founded = true;
+    }
+
     private void onFounded(Founding founding) {
         consents.onFounded(founding);
         founded = true;

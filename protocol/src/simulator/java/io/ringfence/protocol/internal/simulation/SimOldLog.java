@@ -42,6 +42,7 @@ final class SimOldLog implements SimFeature {
         int format = chance.nextInt(Feature.OLDEST_FORMAT);
         int committed = chance.nextInt(2, ENTRIES_MAX);
         run.count("old logs");
+        run.world().ledger().onGiven();
         for (SimNode n : run.nodes()) {
             if (n.joins) continue;
             int length = committed + chance.nextInt(3);

@@ -121,15 +121,12 @@ class MutantTest {
         draws.with("slow snapshots", mutant == Mutant.PACE_IGNORED).with("files", false);
         draws.with(SimLogLimits.HALF_CONNECTED, mutant == Mutant.UNRESPONSIVE_IS_DOWN);
         draws.with(SimPurges.FEATURE, mutant == Mutant.PURGED_ENTRIES_KEPT);
-        if (OF_SEGMENTS.contains(mutant)) {
-            draws.with(SimPurges.FEATURE, true);
-        }
+        if (OF_SEGMENTS.contains(mutant)) draws.with(SimPurges.FEATURE, true);
         draws.with(SimOldLog.FEATURE, mutant == Mutant.OLD_FORMAT_RUNS);
         draws.with("wrong rates", mutant == Mutant.RATE_BY_THE_LEADER);
+        if (mutant == Mutant.VOTER_BY_NAME) draws.with(SimSettings.NEWEST_FORMAT, true);
         if (mutant == Mutant.HELD_AGAIN) draws.with("holds", true);
-        if (mutant == Mutant.ERRORS_UNLIMITED) {
-            draws.with("effects", true);
-        }
+        if (mutant == Mutant.ERRORS_UNLIMITED) draws.with("effects", true);
         draws.with(SimStoredTimers.FEATURE, OF_TIMERS.contains(mutant));
         draws.with(SimTimerOwners.FEATURE, OF_TIMERS_BY_KEY.contains(mutant));
         if (OF_TIMERS.contains(mutant)) draws.with("effects", true);
@@ -140,9 +137,7 @@ class MutantTest {
 
         draws.with("releases", OF_RELEASES.contains(mutant));
         draws.with("entities", mutant == Mutant.ROLLBACK_ACTIVATED);
-        if (OF_RELEASES.contains(mutant)) {
-            draws.with("decisions", true);
-        }
+        if (OF_RELEASES.contains(mutant)) draws.with("decisions", true);
         return draws;
     }
 

@@ -67,6 +67,7 @@ class SimulationTest {
                     Map.entry("requests that awaited an upgrade", 20),
                     Map.entry("rollbacks", 10),
                     Map.entry("purges", 10),
+                    Map.entry("old logs", 5),
                     Map.entry("active releases rolled back", 2),
                     Map.entry("releases refused", 5),
                     Map.entry("commands rejected by a full group", 100),
