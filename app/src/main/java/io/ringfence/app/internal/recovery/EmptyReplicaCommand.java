@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "Deletes the log and the snapshots of one replica on a stopped node. The node's other"
                     + " replicas stay.",
             "A group that still has a majority rebuilds the replica when the node starts. Without"
-                + " --yes, the command changes nothing, prints what it would delete, and ends with"
+                + " --yes, the command changes no entry, prints what it would delete, and ends with"
                 + " 1."
         })
 public final class EmptyReplicaCommand extends LocalCommand {

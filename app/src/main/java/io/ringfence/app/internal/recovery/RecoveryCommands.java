@@ -83,8 +83,8 @@ public final class RecoveryCommands {
                 "Recovers a group that lost a majority of its disks, from the log of "
                         + "this stopped replica. The group gets a new id.",
                 "Whatever other replicas committed beyond that log is lost permanently, though"
-                    + " clients were told that it was done. Without --yes, the command changes"
-                    + " nothing, prints what would be lost and how to continue, and ends with 1.",
+                    + " clients were told that it was done. Without --yes, the command changes no"
+                    + " entry, prints what would be lost and how to continue, and ends with 1.",
                 "For a group with partitions, run it on every node that has its disk. The dry runs"
                         + " write their findings to files, from which all nodes choose the same"
                         + " survivors."
