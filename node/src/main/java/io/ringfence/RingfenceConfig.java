@@ -21,7 +21,6 @@ import java.util.Map;
  * a {@code guest}, Akka's settings are the application's.
  */
 public final class RingfenceConfig {
-
     /** The required libraries, each with a setting that only its {@code reference.conf} has. */
     private static final Map<String, String> LIBRARIES =
             Map.ofEntries(

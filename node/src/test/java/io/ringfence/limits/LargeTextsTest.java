@@ -52,7 +52,6 @@ class LargeTextsTest {
     }
 
     private void fillAndRestart(String options) throws Exception {
-
         for (String run : new String[] {"first", "second"}) {
             Path output = root.resolve(run);
             Path data = root.resolve("r1");

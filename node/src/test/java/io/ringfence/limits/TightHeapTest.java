@@ -73,7 +73,6 @@ class TightHeapTest {
         private Program() {}
 
         public static void main(String[] args) throws Exception {
-
             var independent = Group.of("independent", new Blocks(false)).withVoters("r1");
             var counted = Group.of("counted", new Blocks(true)).withVoters("r1");
             var setup = TestHosts.alone(independent, Path.of(args[0]), ConfigFactory.empty());

@@ -17,7 +17,6 @@ import java.util.zip.CRC32C;
  *     Rollback} needs, and the records that have joined a sealed type (ADR 0080)
  */
 public record TypeShape(String text, SortedMap<String, String> defaults) {
-
     /**
      * Precedes the default of a class that has a constructor without parameters. Data from before
      * the first shape may lack such a field too, and the field is written also when it has that

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The later messages of a sender wait for its parked one, from a faulty release to the next. */
 @Tag("ci")
 class ParkedMessageTest {
-
     @TempDir private Path root;
     private ReplicaHost<?, ?> host;
     private OperatorHttp http;

@@ -84,7 +84,6 @@ class SecretsTest {
 
     @Test
     void oneSettingProtectsBothPortsOfAnEmbeddedNode() throws Exception {
-
         Config secrets = ConfigFactory.parseMap(Map.of("ringfence.secrets-dir", node.toString()));
         TestHosts hosts =
                 new TestHosts(root, secrets.withFallback(TestSettings.REPLICA), List.of("r1"));

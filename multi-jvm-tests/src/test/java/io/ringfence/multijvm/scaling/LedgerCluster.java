@@ -29,7 +29,6 @@ import java.util.stream.StreamSupport;
 
 /** Nodes of {@link LedgerNode}, and what an operator does with them. */
 final class LedgerCluster extends SampleCluster implements AutoCloseable {
-
     private static final String STORED =
             "SELECT persistence_id FROM event_journal UNION SELECT persistence_id FROM snapshot"
                     + " UNION SELECT persistence_id FROM ringfence_chunk";

@@ -66,7 +66,6 @@ public final class RequestBatches {
     }
 
     public static byte[] encode(List<?> requests, SerializerWithStringManifest serializer) {
-
         ClientProto.Bundle.Builder bundle = ClientProto.Bundle.newBuilder();
         bundle.setTakesAnswers(true);
         for (Object request : requests) {

@@ -48,7 +48,6 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean
 
     @Override
     public byte[] encodeReply(R value) {
-
         if (!wholeReplies || !reply.omitsDefaults()) return remembered(value);
         byte[] json = reply.as(MissingFields.Use.WHOLE_REPLY).writeChecked(value);
         byte[] marked = Arrays.copyOf(json, json.length + 1);

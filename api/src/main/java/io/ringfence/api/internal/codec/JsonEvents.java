@@ -4,7 +4,6 @@ import io.ringfence.api.EventCodec;
 
 /** Events as JSON. The leader reads each back, as it does with any codec. */
 public record JsonEvents<E>(JsonType<E> event) implements EventCodec<E> {
-
     @Override
     public byte[] encode(E value) {
         return event.write(value);

@@ -43,7 +43,6 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
 
     @Override
     public Iterator<byte[]> encode(S value) {
-
         return new RecordPipe(
                 out -> {
                     LargeContainers large = new LargeContainers(value, out);
@@ -83,7 +82,6 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
         Reference<LargeContainers> last = encoded.getAndSet(null);
         LargeContainers large = last == null ? null : last.get();
         if (large == null || !large.belongTo(value)) {
-
             large = new LargeContainers(value, OutputStream.nullOutputStream());
             state.write(value, large, large);
         }

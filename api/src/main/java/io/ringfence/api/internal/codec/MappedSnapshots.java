@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 public record MappedSnapshots<S, T>(
         SnapshotCodec<T> codec, Function<S, T> stored, Function<T, S> derived)
         implements SnapshotCodec<S> {
-
     MappedSnapshots<S, T> with(Supplier<MissingFields> defaults) {
         return new MappedSnapshots<>(StoredDefaults.with(defaults, codec), stored, derived);
     }

@@ -15,7 +15,6 @@ import java.util.function.Function;
 
 /** The response to a request that reports each partition, if the group has any. */
 public record PartitionResults(ClientCommand command, JsonNode json) {
-
     /** Unlike other failures, that of some partitions is returned. */
     public static PartitionResults of(ClientCommand command, HttpRequest request) {
         Result result = command.client().outcomeOf(request);

@@ -146,7 +146,6 @@ public final class ManyGroups {
     }
 
     private Period load(int seconds) throws IOException {
-
         double sum = 0;
         double worst = 0;
         long[] bySecond = new long[seconds];

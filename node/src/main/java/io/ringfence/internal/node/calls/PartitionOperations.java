@@ -138,7 +138,6 @@ public final class PartitionOperations<C, R> {
 
     /** See {@code HostedPartitions.addTable}. */
     public Registration addTable(TableDefinition<?> definition) {
-
         var kind = definition.kindOf(group.name(), entities);
         if (tables.stream().anyMatch(each -> each.name().equals(definition.name()))) {
             throw new IllegalArgumentException(
@@ -177,7 +176,6 @@ public final class PartitionOperations<C, R> {
 
     /** The history of a kind, from the first of this node's tables that has one. */
     public Optional<Timeline> timeline(String kind) {
-
         return writtenTables().stream()
                 .filter(each -> each.history().isPresent())
                 .filter(each -> each.kindOf(group.name(), entities).name().equals(kind))

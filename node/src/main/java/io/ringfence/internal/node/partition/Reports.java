@@ -37,12 +37,12 @@ final class Reports {
     private static final Duration NOTIFY = Duration.ofMillis(100);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Another release may report more fields, or fewer. */
     /**
      * A planner of {@code abdd78a3} adds no replica beside a node whose report lacks this field.
      */
     private static final String GROWS = "grows";
 
+    /** Another release may report more fields, or fewer. */
     private static final ObjectMapper JSON =
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 

@@ -21,7 +21,6 @@ import io.ringfence.protocol.internal.leader.Candidacy;
  */
 public record FailoverBound(
         long detectedMillis, long probedMillis, long electedMillis, long heldMillis) {
-
     /**
      * The steps of an election: pre-vote, vote, reading the log, opening streams, and the no-op
      * entry. Each starts on a message, or at the next tick if the message came too early.

@@ -7,7 +7,6 @@ import io.ringfence.protocol.internal.values.Roster;
 
 /** Derives the initial voters of a replica's group from the node's configuration. */
 public final class Rosters {
-
     private static final String JOIN = "ringfence.join";
     private static final String READER = "ringfence.reader";
 

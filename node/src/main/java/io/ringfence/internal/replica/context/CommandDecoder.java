@@ -45,10 +45,8 @@ final class CommandDecoder implements SpeculativeState {
 
     @Override
     public Prepared decide(Entry command, int version) {
-
         Content.Command c = (Content.Command) command.content();
         try {
-
             Object read = codec.decodeCommand(c.payload().toByteArray());
             Entry entry =
                     limits.gate().isOpen(ReleaseTypes.COMMANDS)

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 
 /** Describes an exception, such as one that a state machine threw, in one line. */
 public final class ExceptionText {
-
     /** The sentences that quote an exception. The groups are the text before and after it. */
     private static final List<Pattern> QUOTES =
             Stream.of(

@@ -37,7 +37,6 @@ public record GroupContext(
         MemoryBudget budget,
         Optional<Supplier<Set<ReplicaId>>> placed,
         StateStorage storage) {
-
     public ReplicaId replica() {
         return settings().replica();
     }

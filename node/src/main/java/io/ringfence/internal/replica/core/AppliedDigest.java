@@ -21,7 +21,6 @@ import java.util.Optional;
  * applied the same entries have the same digest. For one thread at a time.
  */
 final class AppliedDigest {
-
     private final MessageDigest checksums = new Checksums();
     private MessageDigest hash = checksums;
     private byte[] value = new byte[0];

@@ -195,7 +195,6 @@ public record EventDecider<S, C>(
     }
 
     private EncodedDecision<S> decide(S state, C command, Entry entry, int version) {
-
         Context context = context(entry.id(), entry.stampMillis(), version, entry.metadata());
         long begun = metrics.deciding();
         try {

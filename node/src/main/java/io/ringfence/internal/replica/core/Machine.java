@@ -240,7 +240,6 @@ public final class Machine<S, C, R> {
      * @throws RuntimeException if the query cannot be decoded or watched
      */
     public PendingWatch startWatch(WatchFormat.ChangesWatch watch) {
-
         C query = codec.decodeCommand(watch.query().toByteArray());
         return new PendingChanges<>(
                 changes,

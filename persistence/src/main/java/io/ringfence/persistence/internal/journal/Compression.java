@@ -7,7 +7,7 @@ import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.replica.Event;
 import java.nio.ByteOrder;
 
-/** Chooses the events that the journal stores compressed (ADR 0012). */
+/** Chooses the events that the journal stores compressed (ADR 0009). */
 public final class Compression extends EventAdapter<Event, Object> {
     /** A smaller append has few repetitions. */
     private static final int BYTES_MIN = 2 << 10;

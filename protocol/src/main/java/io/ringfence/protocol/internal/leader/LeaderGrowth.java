@@ -76,7 +76,6 @@ final class LeaderGrowth {
     /** A command that is declared to add nothing passes also on a full disk. */
     private Growth ofUpdate(
             LeaderStep step, Growth found, DecidingState<?> before, Payload command) {
-
         boolean takesDisk =
                 found == Growth.NONE
                         && GroupHeap.of(step.state()).reading().disk().isPresent()

@@ -46,7 +46,6 @@ public sealed interface Message
 
     /** Requests the replica's vote in a term. */
     record RequestVote(Term term, LeaderId leader, Roster roster) implements FromLeader {
-
         @Override
         public Boundary boundary() {
             return Boundary.VOTE;

@@ -46,7 +46,6 @@ import java.util.stream.Stream;
  * word {@code @a} gives a command the key {@code a}.
  */
 final class EffectsFixture {
-
     /** The third event fills an outbox. */
     private static final int OUTBOX_BYTES = 700;
 

@@ -31,7 +31,6 @@ public final class EntityWriter {
 
     /** The state's records in its snapshot. They list segments, which are durable on return. */
     public Iterator<byte[]> records(EntityMap state, SnapshotWork work) {
-
         try {
             return merged(state, work);
         } catch (StateUnavailable e) {
