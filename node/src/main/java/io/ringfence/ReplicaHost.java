@@ -486,7 +486,11 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
                                 + ": pass the group too");
     }
 
-    /** Calls {@link HostedPartitions#purge} on the group of entities. */
+    /**
+     * Calls {@link HostedPartitions#purge} on the group of entities. Like {@link #erase} and {@link
+     * #status}, it throws {@link IllegalStateException} unless this host has exactly one such
+     * group.
+     */
     public CompletionStage<Outcome<List<String>>> purge(Duration within) {
         return ofEntities().purge(within);
     }

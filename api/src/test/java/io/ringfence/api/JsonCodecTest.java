@@ -3,6 +3,7 @@ package io.ringfence.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.internal.legacy.OldFormats;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -98,16 +99,17 @@ class JsonCodecTest {
         assertThat(events.decode(events.encode(empty))).isEqualTo(empty);
     }
 
-    /** Replicas of earlier builds write all fields, and sessions must store the same bytes. */
+    /** A replay must remember the same bytes as the replicas that have applied the entry first. */
     @Test
-    void allFieldsAreWrittenWhileNoVersionIsActive() {
+    void allFieldsAreWrittenInAReplayWithoutAVersion() {
         JsonCodec<Order, Buy> replies = JsonCodec.of(Order.class, Buy.class);
         Buy tea = new Buy("tea", 0, null);
-        assertThat(replies.encodeReply(tea, 0))
+        assertThat(OldFormats.commands(OldFormats.FIRST, replies).encodeReply(tea, 0))
                 .isEqualTo(bytes("{'amount':0,'by':null,'what':'tea'}"));
         assertThat(replies.encodeReply(tea, 1)).isEqualTo(bytes("{'what':'tea'}"));
         SnapshotCodec<Buy> states = JsonCodec.snapshots(Buy.class);
-        assertThat(states.encode(tea, 0).next()).isEqualTo(replies.encodeReply(tea, 0));
+        assertThat(OldFormats.snapshots(OldFormats.FIRST, states).encode(tea, 0).next())
+                .isEqualTo(bytes("{'amount':0,'by':null,'what':'tea'}"));
         assertThat(states.encode(tea, 1).next()).isEqualTo(replies.encodeReply(tea, 1));
     }
 

@@ -172,6 +172,11 @@ class EntityClientTest {
     }
 
     @Test
+    void theHostReportsTheStatusOfItsEntities() {
+        assertThat(host.status().toCompletableFuture().join()).hasSize(SHOP.partitions());
+    }
+
+    @Test
     void aKindThatIsNotHostedIsNamed() {
         interface Other extends Entity<Long, String, Long, Long> {}
         assertThatThrownBy(() -> host.entities(Other.class))

@@ -93,6 +93,8 @@ class ReplicaHostTest {
         Config settings = settings();
         try (var counter = start("r1", settings)) {
             assertThat(value(counter.submit(new Add(3), TIMEOUT))).isEqualTo(3);
+            assertThatThrownBy(() -> counter.purge(TIMEOUT))
+                    .hasMessage("this host has no group of entities");
             assertThatThrownBy(() -> start("r1", settings))
                     .isInstanceOf(StartupException.class)
                     .hasMessageContaining("r1");

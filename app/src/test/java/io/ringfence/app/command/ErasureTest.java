@@ -235,7 +235,7 @@ class ErasureTest {
     void aFurtherPurgeNamesAnUndeliveredEvent() {
         submit(0, Customer.Action.MAIL, "cy", "hello").orElseThrow();
 
-        assertThat(done(hosts.host("r2").partitioned(SHOP).purge(TIMEOUT)))
+        assertThat(done(hosts.host("r2").purge(TIMEOUT)))
                 .filteredOn(line -> !line.contains("customers_history"))
                 .singleElement()
                 .asString()
@@ -271,7 +271,10 @@ class ErasureTest {
                         Internals.of(shop(node))
                                 .startErasure(Map.of("customer", List.of(keys.get(node))), LIMIT));
             }
-            last = shop(1).erase(Map.of("customer", List.of(keys.get(3), "nobody")), LIMIT);
+            last =
+                    hosts.running()
+                            .get(1)
+                            .erase(Map.of("customer", List.of(keys.get(3), "nobody")), LIMIT);
             await(
                     () ->
                             assertThat(erasures)
