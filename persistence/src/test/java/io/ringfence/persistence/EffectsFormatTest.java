@@ -83,7 +83,7 @@ class EffectsFormatTest {
     }
 
     @Test
-    void originsAndWhatWasWrittenAreStoredOnlyFromDataFormat3On() {
+    void originsAndWhatWasWrittenAreStoredOnlyIfPresent() {
         EventId last = new EventId(EntryId.of(7, 1), 0);
         EntryEffects tracked =
                 EFFECTS.acknowledging(new Acknowledgement("in", last, true)).in(3, -2);
@@ -100,8 +100,8 @@ class EffectsFormatTest {
                 .isEqualTo("fffffffffffffffe");
         EntryEffects plain =
                 EntryEffects.of(List.of(), List.of(), List.of("o"))
-                        .acknowledging(new Acknowledgement("i", last, true));
-        assertThat(EffectsCodec.encode(plain.in(2, -2)))
+                        .acknowledging(new Acknowledgement("i", last, false));
+        assertThat(EffectsCodec.encode(plain))
                 .asHexString()
                 .isEqualTo(
                         "121C0A01691212090700000000000000110100000000000000"
