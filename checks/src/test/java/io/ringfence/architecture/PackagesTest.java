@@ -49,7 +49,9 @@ class PackagesTest {
             resideInAPackage("io.ringfence.table")
                     .or(
                             nameMatching(
-                                    "io\\.ringfence\\.(Replica(Host|Setup)|Hosted(Group|Partitions)|Ringfence(Config)?|Registrations|GroupReadiness)(\\$.*)?"));
+                                    "io\\.ringfence\\.(Replica(Host|Setup)|Ringfence(Config)?"
+                                            + "|Hosted(Group|Partitions)|Registrations"
+                                            + "|GroupReadiness)(\\$.*)?"));
 
     /** The packages that depend on themselves through another one, be it a parent or a child. */
     private static Set<String> inCycles(JavaClasses classes, Set<String> mixed) {

@@ -122,7 +122,8 @@ class OwnSerializerTest {
                 ConfigFactory.parseString(
                                 """
                                 akka.actor {
-                                  serializers.posts = "io.ringfence.statemachines.OwnSerializerTest$Posts"
+                                  serializers.posts =
+                                    "io.ringfence.statemachines.OwnSerializerTest$Posts"
                                   serialization-bindings {
                                     "io.ringfence.statemachines.OwnSerializerTest$Post" = posts
                                     "io.ringfence.statemachines.OwnSerializerTest$Weight" = posts

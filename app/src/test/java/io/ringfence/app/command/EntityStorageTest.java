@@ -54,14 +54,10 @@ class EntityStorageTest {
 
     @BeforeEach
     void fill() throws InterruptedException {
+        hosts = new TestHosts(root, TestSettings.INSPECTED, List.of("r1"));
         data = root.resolve("r1");
         host = start("r1", data);
         addToAll();
-    }
-
-    @BeforeEach
-    void plan() {
-        hosts = new TestHosts(root, TestSettings.INSPECTED, List.of("r1"));
     }
 
     @AfterEach
