@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica.group;
 
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaRole;
@@ -103,20 +104,28 @@ public final class KeyExpiry {
     /** The checks on one actor system. */
     private final class Checks {
         private final ActorSystem<?> system;
+        private final CoordinatedShutdown shutdown;
         private final GroupHandle<SuiteCommand, SuiteReply> group;
         private final AtomicBoolean scheduled = new AtomicBoolean();
 
         Checks(ActorSystem<?> system, GroupHandle<SuiteCommand, SuiteReply> group) {
             this.system = system;
+            this.shutdown = CoordinatedShutdown.get(system);
             this.group = group;
         }
 
         /** Schedules a check if there are leased keys, and no check is scheduled yet. */
         void schedule() {
             // The replica of the next actor system may apply entries before keep is called again.
-            if (dueMillis == Long.MAX_VALUE || system.whenTerminated().isCompleted()) return;
+            if (dueMillis == Long.MAX_VALUE || isEnding()) return;
             if (!scheduled.compareAndSet(false, true)) return;
             system.scheduler().scheduleOnce(CHECK_INTERVAL, this::check, system.executionContext());
+        }
+
+        /** The scheduler stops, and then throws, before the actor system has terminated. */
+        private boolean isEnding() {
+            return shutdown.getShutdownReason().isPresent()
+                    || system.whenTerminated().isCompleted();
         }
 
         private void check() {
