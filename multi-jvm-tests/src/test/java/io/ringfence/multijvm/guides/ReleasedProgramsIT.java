@@ -16,6 +16,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The README's example and the examples of the last release compile and run with this build,
- * unchanged. {@link TutorialIT} follows the tutorial of that release.
+ * unchanged apart from the steps in the changelog. {@link TutorialIT} follows the tutorial of that
+ * release.
  */
 @Tag("release")
 class ReleasedProgramsIT {
@@ -34,6 +36,15 @@ class ReleasedProgramsIT {
 
     /** An example's ports lie up to this far above its first one. */
     private static final int PORTS = 210;
+
+    /** The changelog's step for a kind that acts on a timer which it never scheduled. */
+    private static final String TIMER_NAMES =
+            """
+            -                : delete().reply(Status.UNKNOWN);
+            +                : timer.equals("delete")
+            +                        ? delete().reply(Status.UNKNOWN)
+            +                        : Decision.reply(s.status());
+            """;
 
     @TempDir Path root;
 
@@ -70,7 +81,10 @@ class ReleasedProgramsIT {
     @ParameterizedTest
     @ValueSource(strings = {"bank", "seats", "spring-boot"})
     void anExampleBuildsAndItsTestsPass(String example) throws IOException {
-        assertThat(copy(example).build("mvn test"))
+        TutorialProject project = copy(example);
+        if (example.equals("bank"))
+            project.change(Map.of("src/main/java/bank/Transfer.java", TIMER_NAMES));
+        assertThat(project.build("mvn test"))
                 .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0\n");
     }
 
