@@ -454,6 +454,7 @@ public final class NodeGroups {
                 errors,
                 LeaderDecisions.of(machine, types, errors, published),
                 budget,
+                false,
                 peers,
                 storage);
     }

@@ -6,6 +6,7 @@ import io.ringfence.internal.replica.memory.MemoryBudget;
 import io.ringfence.internal.replica.memory.SkippedSnapshots;
 import io.ringfence.internal.replica.metrics.GroupMetrics;
 import io.ringfence.internal.replica.metrics.Traces;
+import io.ringfence.internal.replica.state.HeapStorage;
 import io.ringfence.internal.replica.state.StateStorage;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.leader.Candidates;
@@ -21,6 +22,8 @@ import java.util.function.Supplier;
  * What the actors of one group on one node share.
  *
  * @param errors where the leader and the replica log the errors of the state machine
+ * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
+ *     its leader does not log
  * @param placed for a partition, the replicas that the placement table names now
  */
 public record GroupContext(
@@ -35,8 +38,28 @@ public record GroupContext(
         MachineErrors errors,
         LeaderDecisions decisions,
         MemoryBudget budget,
+        boolean warmup,
         Optional<Supplier<Set<ReplicaId>>> placed,
         StateStorage storage) {
+    /** A warm-up group, whose only voter is named like this node's replica. */
+    public static GroupContext forWarmup(Settings settings) {
+        return new GroupContext(
+                Roster.of("warm-up", settings.replica().name()),
+                settings,
+                GroupClock.system(),
+                new PublishedState(),
+                GroupMetrics.none(),
+                GroupTypes.none(),
+                GroupEffects.none(),
+                Traces.NONE,
+                new MachineErrors(""),
+                LeaderDecisions.none(),
+                new MemoryBudget(settings.budgetBytes(), () -> 1),
+                true,
+                Optional.empty(),
+                new HeapStorage());
+    }
+
     public ReplicaId replica() {
         return settings().replica();
     }

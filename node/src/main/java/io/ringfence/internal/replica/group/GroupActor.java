@@ -30,6 +30,7 @@ import io.ringfence.internal.replica.core.OwnedReplica;
 import io.ringfence.internal.replica.core.ReplicaActor;
 import io.ringfence.internal.replica.core.Storage;
 import io.ringfence.internal.replica.leader.LeaderManagerActor;
+import io.ringfence.internal.replica.leader.LeaderWarmup;
 import io.ringfence.internal.replica.message.GroupActorMessage;
 import io.ringfence.internal.replica.message.GroupActorMessage.Duplicate;
 import io.ringfence.internal.replica.message.GroupActorMessage.GetRefs;
@@ -282,6 +283,8 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     private Behavior<GroupActorMessage> onLeaderHeard(LeaderDiscovered m) {
         refs.leadership()
                 .tell(new LeaderManagerMessage.LeaderDiscovered(m.id(), m.term(), m.leader()));
+        // The node has finished starting, and the first failover may come at any time.
+        LeaderWarmup.startOnce(getContext(), shared);
         return this;
     }
 

@@ -59,7 +59,7 @@ final class FailoverTimeline {
         Failover dated = new Failover(last.lost(), last.epoch(), last.millis(), wallMillis);
         shared.failedOver(dated);
         String phases = dated.toString();
-        LOG.info("{} serves: {}", leader.id(), phases);
+        if (!shared.warmup()) LOG.info("{} serves: {}", leader.id(), phases);
     }
 
     /** The timeline since the loss. Only the first call returns it. */

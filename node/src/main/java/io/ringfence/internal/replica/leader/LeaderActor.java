@@ -65,6 +65,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * The leader of a group, started by {@link LeaderManagerActor}. It executes the decisions of {@link
@@ -224,7 +226,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     private void step(List<Message> messages) {
         LeaderDecision decision = rules.on(ticks.current(state, messages), messages);
-        RuleLog.decided(getContext().getLog(), state.id(), messages, decision);
+        RuleLog.decided(logger(), state.id(), messages, decision);
         boolean phaseChanged = decision.state().phase() != state.phase();
         state = decision.state();
         successor.update(state);
@@ -258,14 +260,14 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         } else if (action instanceof LeaderAction.HandOver a) {
             handOver(a.reason());
         } else if (action instanceof LeaderAction.End a) {
-            getContext().getLog().info("{} ends: {}", state.id(), a.reason());
+            logger().info("{} ends: {}", state.id(), a.reason());
             stopRequested = true;
         } else if (action instanceof LeaderAction.TakeState a) {
             int bytesMax = shared.settings().leader().commandBytesMax();
             localReplica.tell(
                     new ReplicaMessage.HandOverState(a.fence(), bytesMax, getContext().getSelf()));
         } else if (action instanceof LeaderAction.Report a) {
-            getContext().getLog().warn("{}: {}", state.id(), a.message());
+            logger().warn("{}: {}", state.id(), a.message());
         } else {
             throw new AssertionError("no way to do " + action);
         }
@@ -295,9 +297,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private void publish(ServingState serving) {
-        getContext()
-                .getLog()
-                .info("{} of group {}: {}", state.id(), shared.group(), ServingText.of(serving));
+        logger().info("{} of group {}: {}", state.id(), shared.group(), ServingText.of(serving));
         shared.published().fence(state.fence());
         if (serving instanceof ServingState.Serving s) {
             localReplica.tell(new ReplicaMessage.ReportResults(s.epoch(), getContext().getSelf()));
@@ -324,7 +324,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     /** Steps down because the local replica is unhealthy. The best successor starts at once. */
     private void handOver(String reason) {
-        getContext().getLog().warn("{} hands over: {}", state.id(), reason);
+        logger().warn("{} hands over: {}", state.id(), reason);
         manager.tell(new LeaderManagerMessage.ReplicaUnhealthy());
         if (successor.chooseBest(groupNodes)) successor.sendTakeOver(state.id(), groupNodes);
         steppingDown = !epoch.equals(Term.ZERO);
@@ -460,9 +460,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         Behavior<LeaderMessage> next = decide(shared.clock().tick());
         ticks.afterTick(requests.isEmpty() && !drain.started() && rules.isIdle(state));
         long nowMillis = state.clock().nowMillis();
-        shared.published()
-                .clockWarnings(
-                        clocks.check(nowMillis, ClockReport.of(state), getContext().getLog()));
+        shared.published().clockWarnings(clocks.check(nowMillis, ClockReport.of(state), logger()));
         if (nowMillis - closedAtMillis >= SessionMemory.INTERVAL_MILLIS) closeSessions();
         // The announcement may have been lost, or have arrived before the node's router started.
         if (nowMillis - announcedAtMillis >= reannounceMillis) {
@@ -494,9 +492,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private void drain() {
-        getContext()
-                .getLog()
-                .info(
+        logger().info(
                         "{} of group {} stops{}",
                         state.id(),
                         shared.group(),
@@ -539,5 +535,9 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         shared.published().fence(Optional.empty());
         announce(new ServingState.NotServing(reason));
         return this;
+    }
+
+    private Logger logger() {
+        return shared.warmup() ? NOPLogger.NOP_LOGGER : getContext().getLog();
     }
 }

@@ -136,6 +136,7 @@ public record GroupNodes(
 
     /** The initial voters, the current members, and the replicas that are waiting to be added. */
     private static Set<ReplicaId> relevantReplicas(List<Member> members, GroupContext shared) {
+        if (shared.warmup()) return Set.of();
         Set<ReplicaId> wanted = new TreeSet<>(shared.members().replicas());
         if (shared.isPartition()) {
             wanted.addAll(shared.placed().orElseThrow().get());

@@ -79,6 +79,7 @@ public final class Contexts {
                 new MachineErrors("g"),
                 decisions,
                 new MemoryBudget(tree.budgetBytes(), () -> 1),
+                false,
                 Optional.empty(),
                 storage);
     }
