@@ -82,8 +82,9 @@ class ReleasedProgramsIT {
     @ValueSource(strings = {"bank", "seats", "spring-boot"})
     void anExampleBuildsAndItsTestsPass(String example) throws IOException {
         TutorialProject project = copy(example);
-        if (example.equals("bank"))
+        if (example.equals("bank")) {
             project.change(Map.of("src/main/java/bank/Transfer.java", TIMER_NAMES));
+        }
         assertThat(project.build("mvn test"))
                 .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0\n");
     }
