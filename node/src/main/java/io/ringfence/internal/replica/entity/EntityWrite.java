@@ -107,11 +107,20 @@ final class EntityWrite {
     }
 
     /**
-     * The last event of the decision.
-     *
-     * @param state that of a deletion is only for watches
+     * The last event of a decision that does not know what its state shares with the stored one.
      */
     EntityEvent event(byte[] event, Write write, byte[] state) {
+        return event(event, write, state, new int[0]);
+    }
+
+    /**
+     * The last event of the decision.
+     *
+     * @param state that of a deletion is only for watches. Do not change the array afterwards
+     * @param copies the ranges that equal those of the stored state, as triples: the offset in the
+     *     new state, the offset in the stored one, and the length. They ascend by the first
+     */
+    EntityEvent event(byte[] event, Write write, byte[] state, int[] copies) {
         byte[] value = new StoredEntity(state, timers == null ? stored.timers() : timers).value();
 
         int leftBytes = write == Write.DELETE ? 0 : EntityMap.encodedBytes(id, value);
