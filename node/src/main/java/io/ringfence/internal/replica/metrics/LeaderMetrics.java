@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
@@ -31,6 +32,7 @@ public final class LeaderMetrics {
     private final MeterFactory meters;
     private final Clock clock;
     private final Timer commit;
+    private final AtomicLong commitNanos = new AtomicLong();
     private final Timer read;
     private final Counter lateAnswers;
     private final Counter retries;
@@ -227,7 +229,14 @@ public final class LeaderMetrics {
     }
 
     public void committed(long startNanos) {
-        commit.record(clock.monotonicTime() - startNanos, TimeUnit.NANOSECONDS);
+        long nanos = clock.monotonicTime() - startNanos;
+        commit.record(nanos, TimeUnit.NANOSECONDS);
+        commitNanos.lazySet(commitNanos.get() + nanos);
+    }
+
+    /** The sum of all commit latencies, also without a registry. Any thread may read it. */
+    public long commitNanos() {
+        return commitNanos.get();
     }
 
     /** Whether a state machine's reply counts as a {@link #fencedToken}. */

@@ -29,11 +29,8 @@ import java.util.TreeSet;
  * database keeps no log and no state in the heap. It may wait for the disk.
  */
 final class PartitionReader {
-    /** The rows that one transaction of a sweep compares. */
+    /** The rows or the entities that one transaction of a refill compares. */
     static final int PAGE_KEYS = 1_000;
-
-    /** Writing a row takes far longer than reading its key, and live writes wait for the disk. */
-    private static final int PAGE_ENTITIES = 250;
 
     private static final int BATCH_ENTRIES = 4_096;
 
@@ -160,7 +157,7 @@ final class PartitionReader {
         } else if (page.isPresent() && !behind) {
             String after = SqlText.keyOf(refill.after());
             EntityRange range =
-                    EntityRange.read(now.entities(), kind, "", after, PAGE_ENTITIES, bytesMax);
+                    EntityRange.read(now.entities(), kind, "", after, PAGE_KEYS, bytesMax);
             filled = range.items();
             String last = range.more() ? SqlText.key(filled.get(filled.size() - 1).key()) : null;
             refill = refill.afterPage(last, filled.size());

@@ -51,9 +51,6 @@ final class TableFollower<S> {
 
     private static final int FAILURES_PER_WARNING = 60;
 
-    /** Beside live writes, the pages of a refill get one in this many parts of the time. */
-    private static final int REFILL_SHARE = 3;
-
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The position is not the expected one, so the transaction has written nothing. */
@@ -75,6 +72,7 @@ final class TableFollower<S> {
     private final PartitionReader reader;
     private final HandlerCalls calls;
     private final DeliveryRun run;
+    private final RefillPace pace;
 
     /** For the schemas in which the table was found when the position was read. */
     private TablePositions positions;
@@ -93,7 +91,6 @@ final class TableFollower<S> {
     private int entriesMax = Integer.MAX_VALUE;
     private long checkNanos = System.nanoTime();
     private long pageNanos = System.nanoTime();
-    private long indexOfLastPage;
     private long warningNanos = System.nanoTime();
 
     /**
@@ -122,6 +119,7 @@ final class TableFollower<S> {
         this.positions = new TablePositions(table, kind.name(), partition.number(), timeouts);
         this.calls = new HandlerCalls(shared, name);
         this.run = new DeliveryRun(shared, requester, CONFIRM_TIMEOUT);
+        this.pace = new RefillPace(partition.count(), System.nanoTime(), writesNanos());
     }
 
     void run() throws InterruptedException {
@@ -334,13 +332,18 @@ final class TableFollower<S> {
         succeeded();
         if (batch.behind()) return;
         if (pages) afterPage(refill, System.nanoTime() - startNanos);
-        else pause(batch.decisions().isEmpty() ? QUIET_PAUSE_MILLIS : BUSY_PAUSE_MILLIS);
+        long millis = batch.decisions().isEmpty() ? QUIET_PAUSE_MILLIS : BUSY_PAUSE_MILLIS;
+        long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+        if (refill != null) nanos = Math.min(nanos, pageNanos - System.nanoTime());
+        TimeUnit.NANOSECONDS.sleep(nanos);
+    }
+
+    private long writesNanos() {
+        return shared.metrics().leader().commitNanos();
     }
 
     private void afterPage(Refill refill, long tookNanos) {
-        boolean live = position.progress().index() > indexOfLastPage;
-        indexOfLastPage = position.progress().index();
-        long restNanos = live ? tookNanos * (REFILL_SHARE * partition.count() - 1) : 0;
+        long restNanos = pace.afterPage(tookNanos, System.nanoTime(), writesNanos());
         pageNanos = System.nanoTime() + Math.min(restNanos, CHECK_NANOS);
         if (position.refill() != null) return;
         LOG.info(

@@ -44,6 +44,13 @@ final class TableRows<S> {
             SELECT state, revision, coalesce(changed, -1), aside FROM known WHERE i > 0 ORDER BY i
             """;
 
+    /** Without states there is no limit to reach. The subquery keeps the lookups in the index. */
+    private static final String READ_WITHOUT_STATES =
+            """
+            SELECT o.*, k FROM (SELECT unnest(?::text[]), false) AS n (k, whole),
+              LATERAL (%s ORDER BY 4 DESC LIMIT 1) AS o
+            """;
+
     private static final String READ_ROW =
             """
             SELECT CASE WHEN n.whole::boolean THEN t.state::text END AS state, t.revision, %s, false
@@ -71,6 +78,8 @@ final class TableRows<S> {
      * @param setAside whether it is among the {@link RefusedRows}
      */
     record Known(State state, long changedMillis, boolean setAside) {
+        static final Known ABSENT = new Known(State.NONE, -1, false);
+
         boolean exists() {
             return changedMillis >= 0;
         }
@@ -129,8 +138,6 @@ final class TableRows<S> {
     Map<String, Known> read(Connection sql, Map<String, Boolean> keys, boolean refusing)
             throws SQLException {
         if (keys.isEmpty()) return Map.of();
-        ArrayNode given = JsonNodeFactory.instance.arrayNode();
-        keys.forEach((key, whole) -> given.addArray().add(SqlText.key(key)).add(whole));
         String source = READ_ROW.formatted(CHANGED_MILLIS, table.states());
         if (refusing) source += READ_SET_ASIDE.formatted(RefusedRows.nameOf(table), table.name());
         Sql.Row<Known> reader =
@@ -139,8 +146,20 @@ final class TableRows<S> {
                                 new State(row.getString(1), row.getString(2)),
                                 row.getLong(3),
                                 row.getBoolean(4));
-        String query = READ.formatted(source, keys.size(), charsMax);
         Map<String, Known> known = new HashMap<>();
+        if (!keys.containsValue(true)) {
+            keys.keySet().forEach(key -> known.put(key, Known.ABSENT));
+            Object columns = keys.keySet().stream().map(SqlText::key).toArray(String[]::new);
+            Sql.Row<Map.Entry<String, Known>> keyed =
+                    row -> Map.entry(SqlText.keyOf(row.getString(5)), reader.read(row));
+            for (var each : Sql.query(sql, keyed, READ_WITHOUT_STATES.formatted(source), columns)) {
+                known.put(each.getKey(), each.getValue());
+            }
+            return known;
+        }
+        ArrayNode given = JsonNodeFactory.instance.arrayNode();
+        keys.forEach((key, whole) -> given.addArray().add(SqlText.key(key)).add(whole));
+        String query = READ.formatted(source, keys.size(), charsMax);
         Iterator<String> order = keys.keySet().iterator();
         for (Known each : Sql.query(sql, reader, query, given.toString())) {
             known.put(order.next(), each);
