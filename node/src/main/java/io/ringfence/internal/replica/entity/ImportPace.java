@@ -4,15 +4,20 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * How many commands an import may have outstanding. Entries between its own show that others write
- * too. It then proceeds in rounds that take at most twice as long as a single command, and rests
- * between them. Thread-safe.
+ * too. The import then proceeds in rounds. A write waits for one round at most, so each round is
+ * sized by what the previous one took. Thread-safe.
  */
 final class ImportPace {
     /** Leaves room in the session, which the application on this node shares. */
     static final int WINDOW_ALONE = 768;
 
     private static final int ROUND_MIN = 8;
-    private static final int ROUND_MAX = 128;
+
+    /** How much longer than a single command a round should take. */
+    private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** With so many other writes in a round, the import leaves them half of the time. */
+    private static final int BUSY_ENTRIES = 100;
 
     /**
      * Every such round has a single command, which measures what a write takes without the import.
@@ -43,8 +48,10 @@ final class ImportPace {
     private long rounds;
     private int round = ROUND_MIN;
 
-    /** Follows the median of the probes. */
-    private double singleNanos;
+    private long othersBeforeRound;
+
+    /** The latest probe. One that was slow by chance only doubles it. */
+    private long singleNanos = DELAY_NANOS;
 
     /** It starts by yielding, because it knows nothing yet. */
     ImportPace(int partitions, long nowNanos) {
@@ -84,21 +91,17 @@ final class ImportPace {
         return rounds % PROBE_EVERY == 0;
     }
 
-    /** A round has ended. Returns how long to rest, in nanoseconds. */
-    synchronized long afterRound(long tookNanos) {
-        boolean probe = isProbe();
-        rounds++;
-        if (probe) {
-            singleNanos =
-                    singleNanos == 0
-                            ? tookNanos
-                            : Math.max(
-                                    0.8 * singleNanos,
-                                    Math.min(1.1 * singleNanos, (double) tookNanos));
-            return 0;
+    /** A round of that size has ended. Returns how long to rest, in nanoseconds. */
+    synchronized long afterRound(int size, long tookNanos) {
+        if (isProbe()) {
+            singleNanos = Math.min(tookNanos, 2 * singleNanos + 1);
+        } else {
+            long fitting = size * (singleNanos + DELAY_NANOS) / Math.max(1, tookNanos);
+            round = (int) Math.max(ROUND_MIN, Math.min(WINDOW_ALONE, fitting));
         }
-        int next = tookNanos <= 2 * singleNanos ? round + round / 8 : round - round / 4;
-        round = Math.max(ROUND_MIN, Math.min(ROUND_MAX, next));
-        return Math.min(REST_NANOS_MAX, tookNanos);
+        rounds++;
+        long others = Math.min(BUSY_ENTRIES, otherEntries - othersBeforeRound);
+        othersBeforeRound = otherEntries;
+        return Math.min(REST_NANOS_MAX, tookNanos * others / BUSY_ENTRIES);
     }
 }

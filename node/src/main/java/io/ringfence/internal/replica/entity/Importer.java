@@ -56,6 +56,7 @@ public final class Importer {
     private final PartitionedClient<Object, EntityReply> group;
     private final int partitions;
     private ImportPace pace;
+    private int lastWeight = 1;
     private Deadline paceEnd = Deadline.after(Duration.ZERO);
 
     public Importer(PartitionedClient<Object, EntityReply> group, int partitions) {
@@ -118,9 +119,11 @@ public final class Importer {
             settleAll();
             if (!hasMore()) return;
             long begun = System.nanoTime();
-            fill(pace.round());
+            // A further command must fit whole, if it is as large as the last one.
+            fill(Math.max(1, pace.round() - lastWeight + 1));
+            int size = weight;
             settleAll();
-            LockSupport.parkNanos(pace.afterRound(System.nanoTime() - begun));
+            LockSupport.parkNanos(pace.afterRound(size, System.nanoTime() - begun));
         }
 
         private boolean hasMore() {
@@ -128,18 +131,19 @@ public final class Importer {
         }
 
         private void fill(int window) {
-            while (weight < window && hasMore()) {
+            // In this order, the next line is parsed while the group works.
+            while (hasMore() && weight < window) {
                 Repair.Import command = commands.next();
                 // A retry could reverse two commands for one key.
                 while (ids.contains(command.id())) settleFirst();
                 if (failure.isPresent()) return;
-                int own = weight(command);
+                lastWeight = weight(command);
                 var outcome =
                         group.submit(command, metadata, deadline.left())
                                 .thenApply(each -> noted(command, each));
-                sent.add(new Sent(command.id(), own, outcome.toCompletableFuture()));
+                sent.add(new Sent(command.id(), lastWeight, outcome.toCompletableFuture()));
                 ids.add(command.id());
-                weight += own;
+                weight += lastWeight;
             }
         }
 

@@ -3,7 +3,6 @@ package io.ringfence.internal.replica.entity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import org.junit.jupiter.api.Test;
 
 class ImportPaceTest {
@@ -47,17 +46,44 @@ class ImportPaceTest {
         assertThat(pace.yields(nowNanos)).isFalse();
     }
 
+    /** Runs a round, in which each unit of its size takes that long. Returns its duration. */
+    private long round(long commitNanos, long unitNanos) {
+        int size = pace.round();
+        long tookNanos = commitNanos + size * unitNanos;
+        assertThat(pace.afterRound(size, tookNanos)).as("the rest without others").isZero();
+        return tookNanos;
+    }
+
     @Test
-    void aRoundTakesAboutTwiceAsLongAsOneCommand() {
-        for (long commandNanos : List.of(MILLI / 20, MILLI / 4)) {
-            LongSummaryStatistics rounds = new LongSummaryStatistics();
-            for (int i = 0; i < 200; i++) {
-                long tookNanos = 4 * MILLI + pace.round() * commandNanos;
-                long restNanos = pace.afterRound(tookNanos);
-                if (i > 100 && restNanos > 0) rounds.accept(tookNanos);
+    void aRoundDelaysAWriteByTenMillisecondsWhateverACommitTakes() {
+        for (long commitNanos : List.of(MILLI, 40 * MILLI, 4 * MILLI)) {
+            for (long unitNanos : List.of(MILLI / 20, MILLI / 4)) {
+                for (int i = 0; i < 120; i++) round(commitNanos, unitNanos);
+                long longest = 0;
+                for (int i = 0; i < 16; i++) {
+                    longest = Math.max(longest, round(commitNanos, unitNanos));
+                }
+                assertThat(longest - commitNanos).isBetween(8 * MILLI, 11 * MILLI);
             }
-            assertThat(rounds.getMin()).isGreaterThan(6 * MILLI);
-            assertThat(rounds.getMax()).isLessThan(10 * MILLI);
         }
+    }
+
+    @Test
+    void aRoundIsBoundedAndRecoversFromAPauseAtOnce() {
+        for (int i = 0; i < 10; i++) round(MILLI, 1);
+        assertThat(pace.round()).isEqualTo(ImportPace.WINDOW_ALONE);
+        round(1_000 * MILLI, 1);
+        assertThat(pace.round()).isLessThan(10);
+        for (int i = 0; i < 2; i++) round(MILLI, 1);
+        assertThat(pace.round()).isEqualTo(ImportPace.WINDOW_ALONE);
+    }
+
+    @Test
+    void theRestGrowsWithTheOtherWritesUpToHalfOfTheTime() {
+        run(2, Integer.MAX_VALUE);
+        run(100, 20);
+        assertThat(pace.afterRound(100, 20 * MILLI)).isEqualTo(MILLI);
+        run(500, 1);
+        assertThat(pace.afterRound(100, 20 * MILLI)).isEqualTo(20 * MILLI);
     }
 }
