@@ -291,6 +291,15 @@ class EntityExportTest {
                 .containsOnlyKeys("u/3");
         assertThat(done(invoices.scan("u/", "u/3", 9, TIMEOUT, skipped::add))).isEmpty();
         assertThat(skipped).containsExactly("u/2", "u/4");
+        List<String> decoders = new CopyOnWriteArrayList<>();
+        done(
+                invoices.scan(
+                        "u/",
+                        "u/1",
+                        1,
+                        TIMEOUT,
+                        key -> decoders.add(Thread.currentThread().getName())));
+        assertThat(decoders).singleElement().asString().startsWith("ringfence-callbacks");
         assertThat(run("export", "invoice", "u/", "--count")).isEqualTo("4");
         String exported = run("export", "invoice", "u/");
         assertThat(terminal.err()).contains("exported 4 entities, 2 of them as stored");

@@ -71,7 +71,11 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
         this.partitions = partitions;
         this.system = system;
         this.polls = new SharedPolls(partitions, new Callbacks(group), stopped);
-        this.scans = new KindScans<>(kind, new MergedPages(kind.name(), partitions, stopped));
+        this.scans =
+                new KindScans<>(
+                        kind,
+                        new MergedPages(kind.name(), partitions, stopped),
+                        new Callbacks(group)::afterOutcomes);
         this.waitsMax = system.get().settings().config().getInt(WAITS);
         this.waits = new Semaphore(waitsMax);
     }

@@ -15,12 +15,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The scans and counts of a {@link KindClient}. Thread-safe. */
-record KindScans<S>(Kind<S, ?, ?, ?> kind, MergedPages pages) {
+/**
+ * The scans and counts of a {@link KindClient}. Thread-safe.
+ *
+ * @param readers decodes the pages. On the thread that delivers a page, that would delay the actors
+ *     and the outcomes of other requests
+ */
+record KindScans<S>(Kind<S, ?, ?, ?> kind, MergedPages pages, Executor readers) {
     /**
      * Without a consumer for unreadable keys, such a key at the start of the page rejects the scan.
      */
@@ -32,7 +38,7 @@ record KindScans<S>(Kind<S, ?, ?, ?> kind, MergedPages pages) {
             Optional<Consumer<String>> unreadable) {
         SortedMap<String, S> states = new TreeMap<>();
         return new Pass(
-                        pages,
+                        this,
                         prefix,
                         limit,
                         Form.STATES,
@@ -76,14 +82,14 @@ record KindScans<S>(Kind<S, ?, ?, ?> kind, MergedPages pages) {
                     count.addAndGet(page.items().size());
                     return true;
                 };
-        return new Pass(pages, prefix, Integer.MAX_VALUE, Form.KEYS, deadline, adding)
+        return new Pass(this, prefix, Integer.MAX_VALUE, Form.KEYS, deadline, adding)
                 .from("")
                 .thenApply(outcome -> outcome.map(last -> count.get()));
     }
 
     /** Reads pages up to the last one, or until the reader returns false. */
     private record Pass(
-            MergedPages pages,
+            KindScans<?> scans,
             String prefix,
             int limit,
             Form form,
@@ -97,8 +103,9 @@ record KindScans<S>(Kind<S, ?, ?, ?> kind, MergedPages pages) {
 
         /** Nested stages would grow with the number of pages. */
         private void read(String after, CompletableFuture<Outcome<Page>> result) {
-            pages.read(prefix, after, limit, form, deadline)
-                    .thenAccept(
+            scans.pages
+                    .read(prefix, after, limit, form, deadline)
+                    .thenAcceptAsync(
                             outcome -> {
                                 try {
                                     if (outcome instanceof Outcome.Done<Page> done
@@ -113,7 +120,8 @@ record KindScans<S>(Kind<S, ?, ?, ?> kind, MergedPages pages) {
                                             new Outcome.Rejected<>(
                                                     new Rejection.Failed(FailureText.of(e))));
                                 }
-                            });
+                            },
+                            scans.readers);
         }
     }
 }
