@@ -42,6 +42,10 @@
             <artifactId>pcollections</artifactId>
         </dependency>
         <dependency>
+            <groupId>com.ethlo.time</groupId>
+            <artifactId>itu</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.typesafe</groupId>
             <artifactId>config</artifactId>
         </dependency>

@@ -9,7 +9,7 @@
     <packaging>pom</packaging>
 
     <name>Ringfence: bill of materials</name>
-    <description>The versions of Ringfence's modules, and of the Akka, Scala and Jackson that they were tested with.</description>
+    <description>The versions of Ringfence's modules, and of the Akka, Scala, Jackson and ITU that they were tested with.</description>
     <!-- scripts/release writes the address of the repository in the place of each sources.url. -->
     <url>${sources.url}</url>
     <licenses>
@@ -34,6 +34,7 @@
         <scala.binary.version>2.13</scala.binary.version>
         <scala.version>2.13.18</scala.version>
         <jackson.version>2.21.8</jackson.version>
+        <itu.version>1.17.0</itu.version>
         <akka.version>2.8.5</akka.version>
         <akka-http.version>10.5.3</akka-http.version>
         <akka-management.version>1.4.0</akka-management.version>
@@ -92,6 +93,13 @@
                 <groupId>org.scala-lang</groupId>
                 <artifactId>scala-library</artifactId>
                 <version>${scala.version}</version>
+            </dependency>
+
+            <!-- Other libraries bring an older ITU, which accepts invalid times. -->
+            <dependency>
+                <groupId>com.ethlo.time</groupId>
+                <artifactId>itu</artifactId>
+                <version>${itu.version}</version>
             </dependency>
 
             <!-- Akka's serializers bring an older Jackson, whose Scala module accepts no other databind. -->

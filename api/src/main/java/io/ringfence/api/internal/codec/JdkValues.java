@@ -44,14 +44,14 @@ final class JdkValues extends SimpleModule {
 
     JdkValues() {
         super("ringfence-jdk-values");
-        addText(Instant.class, Instant::toString, Instant::parse);
+        addText(Instant.class, TimeTexts::of, TimeTexts::instant);
         addText(Duration.class, Duration::toString, Duration::parse);
         addText(Period.class, Period::toString, Period::parse);
-        addText(LocalDate.class, LocalDate::toString, LocalDate::parse);
+        addText(LocalDate.class, LocalDate::toString, TimeTexts::localDate);
         addText(LocalTime.class, LocalTime::toString, LocalTime::parse);
-        addText(LocalDateTime.class, LocalDateTime::toString, LocalDateTime::parse);
+        addText(LocalDateTime.class, LocalDateTime::toString, TimeTexts::localDateTime);
         addText(OffsetTime.class, OffsetTime::toString, OffsetTime::parse);
-        addText(OffsetDateTime.class, OffsetDateTime::toString, OffsetDateTime::parse);
+        addText(OffsetDateTime.class, OffsetDateTime::toString, TimeTexts::offsetDateTime);
         addText(ZonedDateTime.class, ZonedDateTime::toString, ZonedDateTime::parse);
         addText(Year.class, Year::toString, text -> Year.of(Integer.parseInt(text)));
         addText(YearMonth.class, YEAR_MONTH::format, YearMonth::parse);
