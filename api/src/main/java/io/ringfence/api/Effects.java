@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.pcollections.PVector;
 import org.pcollections.TreePMap;
@@ -25,7 +26,7 @@ import org.pcollections.TreePVector;
  */
 public final class Effects {
     public static final Effects NONE =
-            new Effects(TreePMap.empty(), TreePSet.empty(), TreePVector.empty(), false);
+            new Effects(TreePMap.empty(), TreePSet.empty(), TreePVector.empty(), false, null);
 
     /** The maximum length of a timer's key, in characters. */
     public static final int KEY_LENGTH_MAX = 1_024;
@@ -37,11 +38,16 @@ public final class Effects {
     private final PVector<Object> messages;
     private final boolean deletesEntity;
 
+    /** Null unless the decision replies from the state after its events. */
+    private final Function<Object, ?> laterReply;
+
     private Effects(
             TreePMap<String, Optional<Instant>> timers,
             TreePSet<String> outboxes,
             PVector<Object> messages,
-            boolean deletesEntity) {
+            boolean deletesEntity,
+            Function<Object, ?> laterReply) {
+        this.laterReply = laterReply;
         this.deletesEntity = deletesEntity;
         this.messages = messages;
         this.timers = timers;
@@ -56,13 +62,21 @@ public final class Effects {
      */
     public Effects schedule(String key, Instant at) {
         return new Effects(
-                timers.plus(checkedKey(key), Optional.of(at)), outboxes, messages, deletesEntity);
+                timers.plus(checkedKey(key), Optional.of(at)),
+                outboxes,
+                messages,
+                deletesEntity,
+                laterReply);
     }
 
     /** Cancels the timer with that key, if there is one. */
     public Effects cancel(String key) {
         return new Effects(
-                timers.plus(checkedKey(key), Optional.empty()), outboxes, messages, deletesEntity);
+                timers.plus(checkedKey(key), Optional.empty()),
+                outboxes,
+                messages,
+                deletesEntity,
+                laterReply);
     }
 
     /**
@@ -71,7 +85,8 @@ public final class Effects {
      * @param outbox 1 to 64 of the characters {@code a-z A-Z 0-9 _ -}
      */
     public Effects publish(String outbox) {
-        return new Effects(timers, outboxes.plus(checkedOutbox(outbox)), messages, deletesEntity);
+        return new Effects(
+                timers, outboxes.plus(checkedOutbox(outbox)), messages, deletesEntity, laterReply);
     }
 
     /**
@@ -86,12 +101,13 @@ public final class Effects {
                 timers,
                 outboxes,
                 messages.plus(Objects.requireNonNull(command, "command")),
-                deletesEntity);
+                deletesEntity,
+                laterReply);
     }
 
     /** Adds what {@code Entity.delete()} starts. Any other state machine's decision is rejected. */
     public Effects deleteEntity() {
-        return new Effects(timers, outboxes, messages, true);
+        return new Effects(timers, outboxes, messages, true, laterReply);
     }
 
     /** The decision with these effects and one event. */
@@ -102,6 +118,25 @@ public final class Effects {
     /** The decision with these effects and several events. */
     public <E, R> Decision<E, R> persistAll(List<? extends E> events, R reply) {
         return new Decision<>(List.copyOf(events), reply, this);
+    }
+
+    /** Like {@link Decision#persistThenReply}, with these effects. */
+    public <S, E, R> Decision<E, R> persistThenReply(E event, Function<S, ? extends R> reply) {
+        return persistAllThenReply(List.of(event), reply);
+    }
+
+    /** Like {@link Decision#persistAllThenReply}, with these effects. */
+    @SuppressWarnings("unchecked") // a function of another type fails when it is called
+    public <S, E, R> Decision<E, R> persistAllThenReply(
+            List<? extends E> events, Function<S, ? extends R> reply) {
+        var later = (Function<Object, ?>) Objects.requireNonNull(reply, "reply");
+        return new Effects(timers, outboxes, messages, deletesEntity, later)
+                .persistAll(events, null);
+    }
+
+    /** Null if the decision has no such function. */
+    Object replyFrom(Object after) {
+        return laterReply == null ? null : laterReply.apply(after);
     }
 
     /** The decision with these effects and no event. */
@@ -163,12 +198,13 @@ public final class Effects {
                 && timers.equals(that.timers)
                 && outboxes.equals(that.outboxes)
                 && messages.equals(that.messages)
-                && deletesEntity == that.deletesEntity;
+                && deletesEntity == that.deletesEntity
+                && Objects.equals(laterReply, that.laterReply);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(timers, outboxes, messages, deletesEntity);
+        return Objects.hash(timers, outboxes, messages, deletesEntity, laterReply);
     }
 
     @Override

@@ -67,7 +67,9 @@ public interface EventSourced<S, C, E, R> {
      */
     default R query(S state, Context context, C query) {
         Decision<E, R> decision = decide(state, context, query);
-        if (decision.events().isEmpty() && decision.effects().isEmpty()) return decision.reply();
+        if (decision.events().isEmpty() && decision.effects().isEmpty()) {
+            return decision.replyFrom(state);
+        }
         throw new IllegalArgumentException("a command that changes the state: submit it");
     }
 

@@ -17,7 +17,8 @@ import java.util.Set;
  * them.
  *
  * @param <S> the state of one entity, of a few kilobytes at most, because each write logs all of it
- * @param <C> commands. The class of a command selects its kind, so two kinds cannot share this type
+ * @param <C> commands and queries. The class of a command selects its kind, so two kinds cannot
+ *     share this type
  * @param <E> events
  * @param <R> replies; {@code Void} for a kind whose replies are all null
  */
@@ -41,6 +42,9 @@ public interface Entity<S, C, E, R> {
      * Decides on a command, like {@link EventSourced#decide}. Anything that it throws rejects a
      * client's command, and parks a command that an entity has sent. The timers of the decision
      * belong to this entity, and their names have at most 256 characters.
+     *
+     * <p>It also responds to {@link EntityClient#query}, on any replica: a query is a command whose
+     * decision is {@link Decision#reply(Object)}.
      */
     Decision<E, R> decide(S state, Context context, C command);
 

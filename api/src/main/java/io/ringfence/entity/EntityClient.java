@@ -9,6 +9,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.Submitter;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
@@ -22,7 +23,7 @@ import java.util.function.Predicate;
  * results in {@code Rejected(BadRequest)}. Each timeout is at most a day.
  *
  * @param <S> the state of one entity
- * @param <C> commands
+ * @param <C> commands and queries
  * @param <R> replies
  */
 public interface EntityClient<S, C, R> extends Submitter<C, R> {
@@ -37,6 +38,43 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
 
     /** Submits a command with metadata, which the commands that it causes inherit. */
     CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within);
+
+    /**
+     * Runs a linearizable query: a command whose decision only replies. {@link Entity#decide} runs
+     * on the node that has the state, so only the reply is sent, and nothing is written. The
+     * outcome is {@code Rejected(Failed)} if {@code decide} throws, or returns events or effects.
+     */
+    default CompletionStage<Outcome<R>> query(C query, Duration within) {
+        return query(query, Consistency.LINEARIZABLE, within);
+    }
+
+    /** Queries with that consistency. An entry id must come from an outcome for the same key. */
+    CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within);
+
+    /**
+     * Like {@link #query(Object, Duration)}, but the result is empty, and {@code decide} is not
+     * called, unless the entity exists as {@link #find} defines it.
+     */
+    default CompletionStage<Outcome<Optional<R>>> queryIfExists(C query, Duration within) {
+        return queryIfExists(query, Consistency.LINEARIZABLE, within);
+    }
+
+    /** Like {@link #queryIfExists(Object, Duration)}, with that consistency. */
+    CompletionStage<Outcome<Optional<R>>> queryIfExists(
+            C query, Consistency consistency, Duration within);
+
+    /**
+     * Like {@link #state(String, Duration)}, but the result is empty unless the entity exists. An
+     * entity exists from its first event or its import until its deletion, even if its state equals
+     * {@link Entity#empty}. One that has only timers does not exist.
+     */
+    default CompletionStage<Outcome<Optional<S>>> find(String key, Duration within) {
+        return find(key, Consistency.LINEARIZABLE, within);
+    }
+
+    /** Like {@link #find(String, Duration)}, with that consistency. */
+    CompletionStage<Outcome<Optional<S>>> find(
+            String key, Consistency consistency, Duration within);
 
     /** Reads an entity's state linearizably. It is {@link Entity#empty} if there is no entity. */
     default CompletionStage<Outcome<S>> state(String key, Duration within) {

@@ -6,6 +6,7 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.Index;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +22,42 @@ public sealed interface EntityMessage<S, C, R> {
     /** See {@link EntityClient#submit}. */
     record Submit<S, C, R>(C command, Duration within, ActorRef<Outcome<R>> replyTo)
             implements EntityMessage<S, C, R> {}
+
+    /** See {@link EntityClient#query}. */
+    record Query<S, C, R>(
+            C query, Consistency consistency, Duration within, ActorRef<Outcome<R>> replyTo)
+            implements EntityMessage<S, C, R> {
+        /** Creates a linearizable read. */
+        public Query(C query, Duration within, ActorRef<Outcome<R>> replyTo) {
+            this(query, Consistency.LINEARIZABLE, within, replyTo);
+        }
+    }
+
+    /** See {@link EntityClient#queryIfExists}. */
+    record QueryIfExists<S, C, R>(
+            C query,
+            Consistency consistency,
+            Duration within,
+            ActorRef<Outcome<Optional<R>>> replyTo)
+            implements EntityMessage<S, C, R> {
+        /** Creates a linearizable read. */
+        public QueryIfExists(C query, Duration within, ActorRef<Outcome<Optional<R>>> replyTo) {
+            this(query, Consistency.LINEARIZABLE, within, replyTo);
+        }
+    }
+
+    /** See {@link EntityClient#find}. */
+    record Find<S, C, R>(
+            String key,
+            Consistency consistency,
+            Duration within,
+            ActorRef<Outcome<Optional<S>>> replyTo)
+            implements EntityMessage<S, C, R> {
+        /** Creates a linearizable read. */
+        public Find(String key, Duration within, ActorRef<Outcome<Optional<S>>> replyTo) {
+            this(key, Consistency.LINEARIZABLE, within, replyTo);
+        }
+    }
 
     /** See {@link EntityClient#state}. */
     record GetState<S, C, R>(

@@ -20,7 +20,19 @@ import java.util.function.Supplier;
  */
 record Call(Codec<?, ?> codec, LogEntry at, Object command) {
     <E, R> Optional<Decision<E, R>> decide(Supplier<Decision<E, R>> decide) {
-        return result("decide", decide).filter(each -> isValidReply("decide", each.reply()));
+        return result("decide", decide);
+    }
+
+    /** The decision with the reply that its client gets. */
+    <E, R> Optional<Decision<E, R>> replied(Decision<E, R> decision, Object after) {
+        return result(
+                        "the reply function",
+                        () ->
+                                new Decision<>(
+                                        decision.events(),
+                                        decision.replyFrom(after),
+                                        decision.effects()))
+                .filter(each -> isValidReply("decide", each.reply()));
     }
 
     <S, R> Optional<Applied<S, R>> applyCommand(Supplier<Applied<S, R>> apply) {

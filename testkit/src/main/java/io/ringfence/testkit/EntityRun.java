@@ -3,6 +3,7 @@ package io.ringfence.testkit;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.IfExists;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.delivery.EntityOutboxes;
@@ -69,11 +70,40 @@ public final class EntityRun {
     }
 
     /** Like {@link #submit(Class, Object)}, with metadata for the context and the outboxes. */
-    @SuppressWarnings("unchecked") // the codec of that kind has read the reply
     public <S, C, E, R> R submit(
             Class<? extends Entity<S, C, E, R>> kind, C command, Map<String, String> metadata) {
         String id = id(kind, kind(kind).entity().key(command));
-        return (R) ((EntityReply.Reply) run.forKey(id).submit(command, metadata)).value();
+        return value(run.forKey(id).submit(command, metadata));
+    }
+
+    /** See {@link io.ringfence.entity.EntityClient#query}. */
+    public <S, C, E, R> R query(Class<? extends Entity<S, C, E, R>> kind, C query) {
+        return value(replyTo(kind, query, query));
+    }
+
+    /** See {@link io.ringfence.entity.EntityClient#queryIfExists}. */
+    public <S, C, E, R> Optional<R> queryIfExists(
+            Class<? extends Entity<S, C, E, R>> kind, C query) {
+        EntityReply reply = replyTo(kind, query, new IfExists(query));
+        return reply instanceof EntityReply.State ? Optional.empty() : Optional.of(value(reply));
+    }
+
+    private <S, C, E, R> EntityReply replyTo(
+            Class<? extends Entity<S, C, E, R>> kind, C query, Object request) {
+        EntityReply reply = run.forKey(id(kind, kind(kind).entity().key(query))).query(request);
+        return machine.codec().decodeReply(machine.codec().encodeReply(reply));
+    }
+
+    @SuppressWarnings("unchecked") // the codec of the request's kind has read the reply
+    private static <R> R value(EntityReply reply) {
+        return (R) ((EntityReply.Reply) reply).value();
+    }
+
+    /** See {@link io.ringfence.entity.EntityClient#find}. */
+    public <S, C, E, R> Optional<S> find(Class<? extends Entity<S, C, E, R>> kind, String key) {
+        String id = id(kind, key);
+        byte[] stored = StoredEntity.of(run.forKey(id).state().get(id)).state();
+        return stored.length == 0 ? Optional.empty() : Optional.of(kind(kind).state(id, stored));
     }
 
     /** The state of an entity, which is {@link Entity#empty} if it does not exist. */

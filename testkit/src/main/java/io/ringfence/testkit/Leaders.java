@@ -190,15 +190,17 @@ final class Leaders<S, C, E, R> {
                 call.decide(() -> routed(machine.decide(state, context(ahead, input), command)));
         states.requireUnchanged(given, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return ahead;
-        R reply = decision.get().reply();
-        if (reply != null) RoundTrip.ofReplies(codec).require(input, reply);
         List<LogEntry> entries =
                 decision.get().events().stream().map(e -> entry(input, e)).toList();
         Optional<S> after = call.fold(machine, state, entries.stream().map(decided::get).toList());
+        Optional<Decision<E, R>> replied =
+                after.flatMap(each -> call.replied(decision.get(), each));
         states.requireUnchanged(
                 given,
                 after.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
-        if (after.isEmpty()) return ahead;
+        if (replied.isEmpty()) return ahead;
+        R reply = replied.get().reply();
+        if (reply != null) RoundTrip.ofReplies(codec).require(input, reply);
         log.addAll(entries);
         return after(ahead, after.get(), decision.get(), DecisionEffects.of(decision.get()));
     }

@@ -91,6 +91,14 @@ final class Steps<S, C, R> {
             if (decoded.isEmpty()) return before;
             events.add(decoded.get());
         }
+        Decision<E, R> decided = decision.get();
+        if (decided.reply() == null) {
+            decision =
+                    call.fold(definition, before.live, events)
+                            .flatMap(after -> call.replied(decided, after));
+            requireUnchanged(before, call, Property.STATE_IS_KEPT);
+            if (decision.isEmpty()) return before;
+        }
         R reply = decision.get().reply();
         if (reply != null && sent(call, replies, reply).isEmpty()) return before;
         if (events.isEmpty()) return before;

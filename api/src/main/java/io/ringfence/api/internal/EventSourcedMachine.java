@@ -168,8 +168,14 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
                 guard.call(
                         "decide", state, command, () -> definition.decide(state, context, command));
         requireNonNull(decision, "decide returned null");
-        Supplier<Payload> reply = () -> encodeReply(decision.reply(), context);
+        Function<S, Payload> reply =
+                after -> encodeReply(reply(decision, after, command, guard), context);
         return decided(state, decision, reply, () -> Optional.of(key(command)), guard);
+    }
+
+    private R reply(Decision<E, R> decision, S after, C command, MutationGuard guard) {
+        if (decision.reply() != null) return decision.reply();
+        return guard.call("the reply function", after, command, () -> decision.replyFrom(after));
     }
 
     @Override
@@ -203,7 +209,8 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         Decision<E, R> decision =
                 guard.call("onTimer", state, key, () -> definition.onTimer(state, context, key));
         requireNonNull(decision, "onTimer returned null");
-        return decided(state, decision, () -> Payload.EMPTY, () -> hooks.ownerOfTimer(key), guard);
+        return decided(
+                state, decision, after -> Payload.EMPTY, () -> hooks.ownerOfTimer(key), guard);
     }
 
     /** A new guard for the calls of this state machine. */
@@ -229,7 +236,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     private EncodedDecision<S> decided(
             S state,
             Decision<E, R> decision,
-            Supplier<Payload> reply,
+            Function<S, Payload> reply,
             Supplier<Optional<String>> sender,
             MutationGuard guard) {
         List<Payload> encoded = new ArrayList<>(decision.events().size());
@@ -245,7 +252,12 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             decoded.add(read);
         }
         return new EncodedDecision<>(
-                encoded, reply.get(), Optional.empty(), after, decoded, effects(decision, sender));
+                encoded,
+                reply.apply(after),
+                Optional.empty(),
+                after,
+                decoded,
+                effects(decision, sender));
     }
 
     @SuppressWarnings("unchecked") // receiver has checked the type
@@ -376,7 +388,8 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     @Override
     public Applied<S, R> apply(S state, Context context, C command) {
         Decision<E, R> decision = definition.decide(state, context, command);
-        return new Applied<>(fold(state, decision.events()), decision.reply());
+        S after = fold(state, decision.events());
+        return new Applied<>(after, decision.replyFrom(after));
     }
 
     @Override

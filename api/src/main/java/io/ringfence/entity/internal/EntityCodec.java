@@ -16,14 +16,15 @@ import java.util.List;
 /**
  * Writes a command or a reply as a JSON object whose only field is named like its kind, such as
  * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @},
- * and an {@link Awaited} command is in {@code await:account}. Each replica encodes a state for each
- * write, so states are frames, which start with the byte 1. A reply that comes with a state is a
- * further frame, which earlier builds ignore. A {@link Repair} is in a field whose name an earlier
- * build reports as an unknown kind.
+ * an {@link Awaited} command is in {@code await:account}, and {@link IfExists} in {@code if
+ * exists:account}. Each replica encodes a state for each write, so states are frames, which start
+ * with the byte 1. A reply that comes with a state is a further frame, which earlier builds ignore.
+ * A {@link Repair} is in a field whose name an earlier build reports as an unknown kind.
  */
 final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> {
     private static final String QUERY = "@";
     private static final String AWAITED = "await:";
+    private static final String IF_EXISTS = "if exists:";
     private static final String REPAIR = "import or repair";
     private static final String LARGE_REPAIR = "large import or repair";
 
@@ -55,12 +56,14 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
                     ? object(REPAIR, bytes)
                     : object(LARGE_REPAIR, Deflated.of(bytes));
         }
-        if (command instanceof Awaited awaited) {
-            Kind<?, ?, ?, ?> kind = kinds.taking(awaited.value());
-            return object(AWAITED + kind.name(), kind.encodeCommand(awaited.value()));
-        }
+        if (command instanceof Awaited awaited) return ofKind(AWAITED, awaited.value());
+        if (command instanceof IfExists asked) return ofKind(IF_EXISTS, asked.query());
+        return ofKind("", command);
+    }
+
+    private byte[] ofKind(String prefix, Object command) {
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
-        return object(kind.name(), kind.encodeCommand(command));
+        return object(prefix.concat(kind.name()), kind.encodeCommand(command));
     }
 
     @Override
@@ -73,6 +76,10 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         if (field.name().startsWith(AWAITED)) {
             String kind = field.name().substring(AWAITED.length());
             return new Awaited(kinds.named(kind).decodeCommand(field.json()));
+        }
+        if (field.name().startsWith(IF_EXISTS)) {
+            String kind = field.name().substring(IF_EXISTS.length());
+            return new IfExists(kinds.named(kind).decodeCommand(field.json()));
         }
         if (!field.name().equals(QUERY)) {
             return kinds.named(field.name()).decodeCommand(field.json());

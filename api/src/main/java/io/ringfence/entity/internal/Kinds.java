@@ -61,9 +61,10 @@ public final class Kinds {
         return EntityCodec.isScan(query);
     }
 
-    /** The id of the entity that a command or an {@link EntityQuery.Read} is for. */
+    /** The id of the entity that a command, a query or an {@link EntityQuery.Read} is for. */
     public String key(Object command) {
         if (command instanceof Awaited awaited) return key(awaited.value());
+        if (command instanceof IfExists asked) return key(asked.query());
         if (command instanceof Repair repair) return repair.id();
         return command instanceof EntityQuery.Read read ? read.id() : taking(command).idOf(command);
     }

@@ -20,6 +20,13 @@ final class EntityBehavior {
             KindClient<S, C, R> client, EntityMessage<S, C, R> message) {
         if (message instanceof EntityMessage.Submit<S, C, R> m) {
             client.submit(m.command(), m.within()).thenAccept(m.replyTo()::tell);
+        } else if (message instanceof EntityMessage.Query<S, C, R> m) {
+            client.query(m.query(), m.consistency(), m.within()).thenAccept(m.replyTo()::tell);
+        } else if (message instanceof EntityMessage.QueryIfExists<S, C, R> m) {
+            client.queryIfExists(m.query(), m.consistency(), m.within())
+                    .thenAccept(m.replyTo()::tell);
+        } else if (message instanceof EntityMessage.Find<S, C, R> m) {
+            client.find(m.key(), m.consistency(), m.within()).thenAccept(m.replyTo()::tell);
         } else if (message instanceof EntityMessage.GetState<S, C, R> m) {
             client.state(m.key(), m.consistency(), m.within()).thenAccept(m.replyTo()::tell);
         } else if (message instanceof EntityMessage.SubmitAndAwait<S, C, R> m) {

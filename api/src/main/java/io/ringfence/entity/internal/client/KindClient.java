@@ -20,6 +20,7 @@ import io.ringfence.entity.EntityMessage;
 import io.ringfence.entity.EntityResult;
 import io.ringfence.entity.internal.Awaited;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.IfExists;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.protocol.Index;
@@ -89,6 +90,29 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
     @SuppressWarnings("unchecked") // the kind of the command has decoded it
     private R value(EntityReply reply) {
         return (R) ((EntityReply.Reply) reply).value();
+    }
+
+    @Override
+    public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
+        return partitions.query(query, consistency, within).thenApply(o -> o.map(this::value));
+    }
+
+    @Override
+    public CompletionStage<Outcome<Optional<R>>> queryIfExists(
+            C query, Consistency consistency, Duration within) {
+        return partitions
+                .query(new IfExists(query), consistency, within)
+                .thenApply(outcome -> outcome.map(this::valueIfExists));
+    }
+
+    private Optional<R> valueIfExists(EntityReply reply) {
+        return reply instanceof EntityReply.State ? Optional.empty() : Optional.of(value(reply));
+    }
+
+    @Override
+    public CompletionStage<Outcome<Optional<S>>> find(
+            String key, Consistency consistency, Duration within) {
+        return withFeed(() -> key, feed -> feed.find(consistency, within));
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The successive states of one entity. The caller keeps the position. Thread-safe. */
@@ -49,6 +50,18 @@ record StateFeed<S>(
                 .thenApply(this::startingAt);
     }
 
+    /** The current state, if the entity has one. */
+    CompletionStage<Outcome<Optional<S>>> find(Consistency consistency, Duration within) {
+        return partitions
+                .query(new EntityQuery.Read(id), consistency, within)
+                .thenApply(outcome -> decoded(outcome, this::stored));
+    }
+
+    private Optional<S> stored(EntityReply reply) {
+        EntityReply.State state = (EntityReply.State) reply;
+        return state.json().length == 0 ? Optional.empty() : Optional.of(kind.received(state));
+    }
+
     /** The start of the feed at the entry of a read, or of an awaited command. */
     Outcome<Changes<S>> startingAt(Outcome<EntityReply> outcome) {
         if (!(outcome instanceof Outcome.Done<EntityReply> done)) return Requester.notDone(outcome);
@@ -59,13 +72,14 @@ record StateFeed<S>(
                 result instanceof EntityReply.State
                         ? new Changes<>(List.of(new Change<>(done.at(), result)), index.next())
                         : new Changes<>(List.of(), index);
-        return decoded(done.map(reply -> first));
+        return decoded(done.map(reply -> first), this::states);
     }
 
     /** The next states from that position on. There are none while the group cannot be reached. */
     CompletionStage<Outcome<Changes<S>>> next(Index position, Deadline deadline) {
         if (!position.equals(CURRENT)) {
-            return polls.changes(id, position, deadline).thenApply(this::decoded);
+            return polls.changes(id, position, deadline)
+                    .thenApply(outcome -> decoded(outcome, this::states));
         }
         Outcome<Changes<S>> none =
                 new Outcome.Done<>(new Changes<>(List.of(), CURRENT), EntryId.ZERO);
@@ -120,9 +134,9 @@ record StateFeed<S>(
                 : new Rejection.Failed(((Outcome.Unknown<?>) outcome).reason());
     }
 
-    private Outcome<Changes<S>> decoded(Outcome<Changes<EntityReply>> outcome) {
+    private <T, U> Outcome<U> decoded(Outcome<T> outcome, Function<T, U> decode) {
         try {
-            return outcome.map(this::states);
+            return outcome.map(decode);
         } catch (Throwable e) {
             String reason = "this client cannot read a state of the kind " + kind.name();
             return new Outcome.Rejected<>(

@@ -16,6 +16,7 @@ import io.ringfence.entity.internal.Addressed;
 import io.ringfence.entity.internal.Awaited;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.IfExists;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Kinds;
 import io.ringfence.entity.internal.Repair;
@@ -163,10 +164,13 @@ public final class EntityMachine
 
     @Override
     public EntityReply query(EntityMap entities, Context context, Object query) {
-        if (!(query instanceof EntityQuery.Read read)) {
-            return MachineOfKinds.super.query(entities, context, query);
-        }
-        return read(entities, read.id());
+        if (query instanceof EntityQuery.Read read) return read(entities, read.id());
+        Object own = query instanceof IfExists asked ? asked.query() : query;
+        Kind<?, ?, ?, ?> kind = kinds.taking(own);
+        LoadedEntity<?, ?, ?, ?> entity = loaded(kind, kind.idOf(own), entities);
+        return query instanceof IfExists
+                ? entity.queryIfExists(context, own)
+                : entity.query(context, own);
     }
 
     private EntityReply.State read(EntityMap entities, String id) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
+import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.EntityIds;
@@ -15,13 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One entity during one decision, which it translates into a decision of the whole partition. */
+/**
+ * One entity during one query, or one decision, which it translates into a decision of the whole
+ * partition.
+ */
 final class LoadedEntity<S, C, E, R> {
     private final Kind<S, C, E, R> kind;
     private final String id;
     private final EntityWrite write;
-    private final S state;
     private final boolean logsAllEvents;
+
+    /** The stored state, and then the state after the decision's events. */
+    private S state;
 
     /** In which the new state is stored. */
     private final int revision;
@@ -42,29 +48,59 @@ final class LoadedEntity<S, C, E, R> {
 
     Decision<EntityEvent, EntityReply> decide(Context context, Object command) {
         Decision<E, R> decision = kind.entity().decide(state, context, kind.command(command));
-        return translated(requireNonNull(decision, "decide returned null"), 0);
+        List<EntityEvent> events = written(requireNonNull(decision, "decide returned null"), 0);
+        return outgoing(decision).persistAll(events, reply(decision.replyFrom(state)));
+    }
+
+    /** Rejects a decision that would write, before it applies or encodes anything. */
+    EntityReply.Reply query(Context context, Object query) {
+        Decision<E, R> decision = kind.entity().decide(state, context, kind.command(query));
+        requireNonNull(decision, "decide returned null");
+        if (decision.events().isEmpty() && decision.effects().isEmpty()) {
+            return reply(decision.replyFrom(state));
+        }
+        throw new IllegalArgumentException(
+                "the decision on %s has events or effects, so it is not a query: submit it"
+                        .formatted(ValueText.typeOf(query)));
+    }
+
+    EntityReply queryIfExists(Context context, Object query) {
+        if (write.stored().state().length == 0) {
+            return new EntityReply.State(id, Frames.NONE, false);
+        }
+        EntityReply.Reply reply = query(context, query);
+        if (reply.value() != null) return reply;
+        throw new IllegalArgumentException(
+                "the reply is null, which an Optional cannot hold: reply with a value, or use"
+                        + " find");
     }
 
     Decision<EntityEvent, EntityReply> onTimer(Context context, String name) {
         Decision<E, R> decision = kind.entity().onTimer(state, context, EntityIds.key(id), name);
         write.fired(name);
         // As for timers in the heap, so that those which are due at one time come to an end.
-        return translated(
-                requireNonNull(decision, "onTimer returned null"), context.timeMillis() + 1);
+        List<EntityEvent> events =
+                written(
+                        requireNonNull(decision, "onTimer returned null"),
+                        context.timeMillis() + 1);
+        return outgoing(decision).persistAll(events, reply(null));
     }
 
-    private Decision<EntityEvent, EntityReply> translated(
-            Decision<E, R> decision, long earliestMillis) {
-        EntityReply reply = new EntityReply.Reply(kind.name(), decision.reply());
+    private EntityReply.Reply reply(R value) {
+        return new EntityReply.Reply(kind.name(), value);
+    }
+
+    /** Applies the decision to the state and the timers. */
+    private List<EntityEvent> written(Decision<E, R> decision, long earliestMillis) {
         Effects own = decision.effects();
-        if (own.isEmpty()) return new Decision<>(events(decision, Write.PUT), reply, Effects.NONE);
+        if (own.isEmpty()) return events(decision, Write.PUT);
         if (own.deletesEntity()) {
             if (own.timers().values().stream().anyMatch(Optional::isPresent)) {
                 throw new IllegalArgumentException(
                         "a decision that deletes its entity cannot schedule a timer");
             }
             write.cancelAll();
-            return outgoing(decision).persistAll(events(decision, Write.DELETE), reply);
+            return events(decision, Write.DELETE);
         }
         own.timers()
                 .forEach(
@@ -72,13 +108,14 @@ final class LoadedEntity<S, C, E, R> {
                                 time.ifPresentOrElse(
                                         at -> write.schedule(name, at, earliestMillis),
                                         () -> write.cancel(name)));
-        return outgoing(decision).persistAll(events(decision, Write.PUT), reply);
+        return events(decision, Write.PUT);
     }
 
     /**
      * The timers in the heap, the messages and the outboxes. An outbox gets only the user's events.
      */
     private Effects outgoing(Decision<?, ?> decision) {
+        if (decision.effects().isEmpty()) return Effects.NONE;
         Effects effects = write.effects();
         for (Object message : decision.effects().messages()) effects = effects.send(message);
         if (decision.events().isEmpty()) return effects;
@@ -100,6 +137,7 @@ final class LoadedEntity<S, C, E, R> {
         }
         byte[] replaced = result == Write.DELETE ? Frames.NONE : write.stored().state();
         events.add(write.event(last, result, kind.states().write(id, after, revision, replaced)));
+        state = after;
         return events;
     }
 
