@@ -21,6 +21,7 @@ import io.ringfence.TestMember;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
@@ -36,6 +37,7 @@ import io.ringfence.entity.EntityResult;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import java.lang.reflect.InvocationHandler;
@@ -45,6 +47,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,13 +63,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients of two kinds, in two partitions on one node. */
+/** The clients of three kinds, in two partitions on one node. */
 class EntityClientTest {
     private static final int WAITS_MAX = 2_000;
     private static final int MORE_THAN_KEPT = 1_500;
     private static final String SETTINGS =
             "ringfence { client.requests = " + WAITS_MAX + ", watches.kept-size = 600 KiB }";
-    private static final Group<?, ?, ?> SHOP = Shop.group().withPartitions(2).withVoters("r1");
+    private static final Group<?, ?, ?> SHOP =
+            Group.of("shop", new Stock(), new Order(), new Basket())
+                    .withPartitions(2)
+                    .withVoters("r1");
 
     @TempDir static Path root;
     private static TestHosts hosts;
@@ -169,6 +175,67 @@ class EntityClientTest {
         assertThat(done(stock.state("same", TIMEOUT))).isEqualTo(3);
         assertThat(done(orders.state("same", TIMEOUT))).isEqualTo(new Order().empty());
         assertThat(host.entities(SHOP, Stock.class)).isSameAs(stock);
+    }
+
+    @Test
+    void aQueryOfAnyConsistencyRepliesAndWritesNothing() {
+        var baskets = host.entities(Basket.class);
+        var put = baskets.submit(new Basket.Put("asked", List.of("tea", "milk")), TIMEOUT);
+        assertThat(done(put)).isEqualTo(2);
+        EntryId written = ((Outcome.Done<Integer>) join(put)).at();
+        Basket.Size size = new Basket.Size("asked");
+        List<Consistency> levels =
+                List.of(
+                        Consistency.LINEARIZABLE,
+                        Consistency.LEASE,
+                        Consistency.atLeast(written),
+                        Consistency.LOCAL);
+
+        for (Consistency level : levels) {
+            assertThat(done(baskets.query(size, level, TIMEOUT))).isEqualTo(2);
+            assertThat(done(baskets.queryIfExists(size, level, TIMEOUT))).contains(2);
+        }
+        assertThat(rejection(baskets.query(new Basket.Length("asked", 2), TIMEOUT)))
+                .isEqualTo(new Rejection.Failed("no such item"));
+        assertThat(rejection(baskets.query(new Basket.Clear("asked"), TIMEOUT)).toString())
+                .contains("submit it");
+        assertThat(rejection(baskets.query(new Basket.Size(""), TIMEOUT)))
+                .isInstanceOf(Rejection.BadRequest.class);
+        assertThat(done(baskets.find("asked", TIMEOUT)))
+                .contains(new Basket.State(List.of("tea", "milk")));
+
+        // Other tests leave timers and messages behind, which may add a few entries.
+        int many = 100;
+        for (int i = 0; i < many; i++) done(baskets.query(size, TIMEOUT));
+        var last = (Outcome.Done<Integer>) join(baskets.query(size, TIMEOUT));
+        assertThat(last.at().index().value()).isLessThan(written.index().value() + many);
+    }
+
+    @Test
+    void anActorQueriesAndTellsAnAbsentEntityFromAnEmptyOne() {
+        var baskets = host.entities(Basket.class);
+        Basket.Size size = new Basket.Size("empty");
+        TestProbe<Outcome<Integer>> replies = TestProbe.create(host.system());
+        TestProbe<Outcome<Optional<Integer>>> sizes = TestProbe.create(host.system());
+        TestProbe<Outcome<Optional<Basket.State>>> states = TestProbe.create(host.system());
+        for (Basket.Command command :
+                List.of(
+                        new Basket.Remind("empty"),
+                        new Basket.Clear("empty"),
+                        new Basket.Close("empty"))) {
+            done(baskets.submit(command, TIMEOUT));
+            boolean exists = command instanceof Basket.Clear;
+
+            baskets.ref().tell(new EntityMessage.Query<>(size, TIMEOUT, replies.ref()));
+            baskets.ref().tell(new EntityMessage.QueryIfExists<>(size, TIMEOUT, sizes.ref()));
+            baskets.ref().tell(new EntityMessage.Find<>("empty", TIMEOUT, states.ref()));
+
+            assertThat(replies.receiveMessage(TIMEOUT).orElseThrow()).isZero();
+            assertThat(sizes.receiveMessage(TIMEOUT).orElseThrow())
+                    .isEqualTo(Optional.of(0).filter(any -> exists));
+            assertThat(states.receiveMessage(TIMEOUT).orElseThrow())
+                    .isEqualTo(Optional.of(new Basket().empty()).filter(any -> exists));
+        }
     }
 
     @Test
@@ -410,6 +477,9 @@ class EntityClientTest {
             endless = client.submitAndAwait(place, Duration.ofDays(1), any -> false);
             assertThat(done(client.submitAndAwait(place, TIMEOUT, is(Status.FILLED))).article())
                     .isEqualTo("tea");
+            // A repeated order only replies.
+            assertThat(done(client.queryIfExists(place, TIMEOUT))).contains(Status.FILLED);
+            assertThat(done(client.find("never placed", TIMEOUT))).isEmpty();
         } finally {
             join(CoordinatedShutdown.get(service).runAll(CoordinatedShutdown.unknownReason()));
         }

@@ -116,7 +116,8 @@ class ReadAheadTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws InterruptedException {
-        Group<?, ?, ?> group = Group.of("shop", new Stock(), new Order(), alarm).withVoters("r1");
+        Group<?, ?, ?> group =
+                Group.of("shop", new Stock(), new Order(), new Basket(), alarm).withVoters("r1");
         host =
                 TestHosts.alone(
                                 group,
@@ -280,7 +281,11 @@ class ReadAheadTest {
 
     @Test
     void slowReadsAnswerQueriesOfEachConsistency() {
+        var baskets = host.entities(Basket.class);
         many(n -> add("q" + n)).forEach(TestMember::done);
+        for (String id : List.of("one", "two")) {
+            done(baskets.submit(new Basket.Put(id, List.of("tea")), TIMEOUT));
+        }
         List<Consistency> levels =
                 List.of(
                         Consistency.LINEARIZABLE,
@@ -293,6 +298,8 @@ class ReadAheadTest {
         assertThat(many(n -> stocks.state("q" + n, levels.get(n % 4), TIMEOUT)))
                 .map(TestMember::done)
                 .containsOnly(1L);
+        assertThat(done(baskets.query(new Basket.Size("one"), TIMEOUT))).isOne();
+        assertThat(done(baskets.queryIfExists(new Basket.Size("two"), TIMEOUT))).contains(1);
         assertThat(epochNow()).isEqualTo(epoch);
     }
 

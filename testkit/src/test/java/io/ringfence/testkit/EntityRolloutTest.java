@@ -172,6 +172,7 @@ class EntityRolloutTest {
         lead("r3");
         assertWaits(NEW_KIND, "does not know the kind of entity");
         TableNode.assertWaits(stocks().state("tea", WITHIN), "does not know the kind of entity");
+        TableNode.assertWaits(stocks().query(NEW_KIND, WITHIN), "does not know the kind of entity");
     }
 
     private void aNewLeaderCommitsOnlyWhatAllCanRead() {
