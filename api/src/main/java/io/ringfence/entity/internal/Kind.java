@@ -20,6 +20,7 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -32,6 +33,9 @@ public final class Kind<S, C, E, R> {
 
     /** Starts what a watch gets in place of a state, and is followed by the reason. */
     private static final char UNREADABLE = '!';
+
+    /** The reply of a kind whose replies are {@code Void}, in this release or in an earlier one. */
+    private static final byte[] NO_REPLY = Frames.bytes("null");
 
     private final Entity<S, C, E, R> entity;
     private final String name;
@@ -115,11 +119,11 @@ public final class Kind<S, C, E, R> {
 
     @SuppressWarnings("unchecked") // a decision of this kind has returned it
     byte[] encodeReply(Object reply) {
-        return replies ? commands.encodeReply((R) reply) : Frames.bytes("null");
+        return replies ? commands.encodeReply((R) reply) : NO_REPLY;
     }
 
     R decodeReply(byte[] json) {
-        return replies ? commands.decodeReply(json) : null;
+        return replies && !Arrays.equals(json, NO_REPLY) ? commands.decodeReply(json) : null;
     }
 
     C decodeCommand(byte[] json) {

@@ -15,6 +15,8 @@ import java.util.TreeSet;
 /** Finds what one shape can write and another cannot read. Both are walked side by side. */
 public final class TypeComparison {
     private static final String NULL = "null";
+    private static final String REPLIES = "replies";
+    private static final String NO_REPLY = "java.lang.Void";
     private static final String IN_WRAPPER = " in a @JsonValue";
 
     /** Each reads the ones before it. A missing primitive is 0, and a missing wrapper is null. */
@@ -208,6 +210,10 @@ public final class TypeComparison {
         String from = type.members().get(member);
         String to = reader.types().get(readersOwner).members().get(member);
         if (to != null) counterparts.put(owner + "." + member, readersOwner + "." + member);
+        // A kind of entity without replies ignores any reply, and any kind reads its null.
+        if (to != null && owner.equals(REPLIES) && (from.equals(NO_REPLY) || to.equals(NO_REPLY))) {
+            return;
+        }
         if (to == null || !reads(type.form(), from, to)) {
             if (to != null && joins(role, owner + "." + member, from, to)) return;
             Optional<String> read = Optional.ofNullable(to).map(name -> label(reader, name));

@@ -16,6 +16,7 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.Migration;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.IfExists;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.context.GroupTypes;
@@ -131,6 +132,62 @@ class EvolvingKindsTest {
                     .isInstanceOf(AwaitsUpgrade.class)
                     .hasMessageContaining("stock/tea cannot be converted back");
         }
+    }
+
+    private abstract static class Replying<R> implements Entity<Integer, Take, Integer, R> {
+        @Override
+        public String name() {
+            return "stock";
+        }
+
+        @Override
+        public String key(Take command) {
+            return "tea";
+        }
+
+        @Override
+        public Integer empty() {
+            return 0;
+        }
+
+        @Override
+        public Decision<Integer, R> decide(Integer before, Context context, Take command) {
+            return Decision.reply(null);
+        }
+
+        @Override
+        public Integer apply(Integer before, Integer event) {
+            return before;
+        }
+    }
+
+    @Test
+    void aKindWithoutRepliesCanGainThemForItsFirstQuery() {
+        EntityMachine next = EntityMachine.of(List.of(new Replying<Stock>() {}));
+        assertThat(next.types().refusals(after(first))).isEmpty();
+        assertThat(next.types().additions(after(first))).isEmpty();
+        TypeShape active = TypeComparison.activated(next.types().shape(), after(first));
+        assertThat(first.types().refusals(active)).isEmpty();
+
+        var none = new EntityReply.Reply("stock", null);
+        var earlier = first.machine().codec();
+        byte[] stock = next.codec().encodeReply(new EntityReply.Reply("stock", new Stock(1)));
+        assertThat(earlier.decodeReply(stock)).isEqualTo(none);
+        assertThat(next.codec().decodeReply(earlier.encodeReply(none))).isEqualTo(none);
+
+        assertThatThrownBy(() -> next.codec().encodeReply(none)).hasMessageContaining("null");
+        assertThat(EntityMachine.of(List.of(new Replying<Long>() {})).types().refusals(active))
+                .singleElement()
+                .asString()
+                .contains("the type of the replies of stock was changed");
+    }
+
+    @Test
+    void aQueryWithoutAReplyDoesNotPassForAnAbsentEntity() {
+        EntityMachine machine = EntityMachine.of(List.of(new Replying<Void>() {}));
+        EntityMap entities = machine.empty().with("stock/tea", Frames.join(Frames.bytes("4")));
+        assertThatThrownBy(() -> machine.query(entities, CONTEXT, new IfExists(new Take(1))))
+                .hasMessageContaining("use find");
     }
 
     @Test
