@@ -20,7 +20,7 @@ import java.util.Set;
  * @param <C> commands and queries. The class of a command selects its kind, so two kinds cannot
  *     share this type
  * @param <E> events
- * @param <R> replies; {@code Void} for a kind whose replies are all null
+ * @param <R> replies; {@code Void} for a kind whose replies are all null, and which has no queries
  */
 public interface Entity<S, C, E, R> {
     /**

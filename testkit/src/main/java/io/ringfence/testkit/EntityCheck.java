@@ -34,7 +34,7 @@ import java.util.random.RandomGenerator;
  *   <li>an {@link #invariant} is broken.
  * </ul>
  *
- * <p>It compares no replicas, because only the leader runs an entity's code. Immutable.
+ * <p>It compares no replicas, because only the leader computes an entity's state. Immutable.
  */
 public final class EntityCheck {
     private final EntityMachine machine;
