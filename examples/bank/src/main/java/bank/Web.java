@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -95,8 +96,8 @@ record Web(
     }
 
     private void balance(HttpExchange exchange, String name) throws IOException {
-        var account = done(accounts.state(name, WITHIN));
-        if (account.open()) sendSum(exchange, List.of(account));
+        var account = done(accounts.find(name, WITHIN));
+        if (account.isPresent()) sendSum(exchange, List.of(account.get()));
         else send(exchange, 409, "text/plain", "there is no such account");
     }
 
@@ -119,9 +120,9 @@ record Web(
     private List<Account.State> demoAccounts() {
         var reads =
                 IntStream.rangeClosed(1, 100)
-                        .mapToObj(n -> accounts.state("a" + n, WITHIN))
+                        .mapToObj(n -> accounts.find("a" + n, WITHIN))
                         .toList();
-        return reads.stream().map(Web::done).filter(Account.State::open).toList();
+        return reads.stream().map(Web::done).flatMap(Optional::stream).toList();
     }
 
     private static Transfer.Start order(Map<String, String> form) {

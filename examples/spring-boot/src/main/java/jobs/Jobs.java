@@ -95,7 +95,7 @@ public class Jobs implements EventSourced<Jobs.State, Jobs.Command, Jobs.Event, 
         }
         if (command instanceof Complete c) return complete(state, context, c);
         if (command instanceof Fail c) {
-            return fail(state, context, running(state, c.id(), c.token()), c.error());
+            return fail(context, running(state, c.id(), c.token()), c.error());
         }
         Job job = state.jobs().get(((Read) command).id());
         return Decision.reply(job == null ? new NoJob() : job);
@@ -108,14 +108,14 @@ public class Jobs implements EventSourced<Jobs.State, Jobs.Command, Jobs.Event, 
         Job known = state.jobs().get(c.id());
         return known != null
                 ? Decision.reply(known)
-                : persist(state, Effects.NONE, new Enqueued(c.id(), c.payload()));
+                : persist(Effects.NONE, new Enqueued(c.id(), c.payload()));
     }
 
     private Decision<Event, Reply> claim(State state, Context context, Claim c) {
         if (state.ready().isEmpty()) return Decision.reply(new NoJob());
         String id = state.ready().iterator().next();
         Event claimed = new Claimed(id, context.entryId().index().value());
-        return persist(state, Decision.schedule(id, timeout(context, c.seconds())), claimed);
+        return persist(Decision.schedule(id, timeout(context, c.seconds())), claimed);
     }
 
     private Decision<Event, Reply> complete(State state, Context context, Complete c) {
@@ -123,26 +123,22 @@ public class Jobs implements EventSourced<Jobs.State, Jobs.Command, Jobs.Event, 
         boolean repeated =
                 job != null && job.status() == Status.COMPLETED && job.token() == c.token();
         if (repeated) return Decision.reply(job);
-        return finish(
-                state, context, running(state, c.id(), c.token()), Status.COMPLETED, c.result());
+        return finish(context, running(state, c.id(), c.token()), Status.COMPLETED, c.result());
     }
 
-    private Decision<Event, Reply> fail(State state, Context context, Job job, String error) {
-        if (job.attempts() >= ATTEMPTS) return finish(state, context, job, Status.FAILED, error);
+    private Decision<Event, Reply> fail(Context context, Job job, String error) {
+        if (job.attempts() >= ATTEMPTS) return finish(context, job, Status.FAILED, error);
         Instant again = context.time().plus(FIRST_BACKOFF.multipliedBy(1L << (job.attempts() - 1)));
-        return persist(
-                state, Decision.schedule(job.id(), again), new AttemptFailed(job.id(), error));
+        return persist(Decision.schedule(job.id(), again), new AttemptFailed(job.id(), error));
     }
 
-    private Decision<Event, Reply> finish(
-            State state, Context context, Job job, Status status, String outcome) {
+    private Decision<Event, Reply> finish(Context context, Job job, Status status, String outcome) {
         Effects effects =
                 Decision.schedule(job.id(), context.time().plus(REMEMBERED))
                         .publish("webhook")
                         .publish("finished");
         // PostgreSQL's text cannot hold a NUL.
         return persist(
-                state,
                 effects,
                 new Finished(job.id(), status, outcome.replace('\0', ' '), job.attempts()));
     }
@@ -153,7 +149,7 @@ public class Jobs implements EventSourced<Jobs.State, Jobs.Command, Jobs.Event, 
         Job job = state.jobs().get(id);
         if (job == null) return Decision.reply(null);
         return switch (job.status()) {
-            case RUNNING -> fail(state, context, job, "the worker sent no heartbeat");
+            case RUNNING -> fail(context, job, "the worker sent no heartbeat");
             case BACKOFF -> Decision.persist(new BackoffEnded(id), null);
             default -> Decision.persist(new Forgotten(id), null);
         };
@@ -189,8 +185,8 @@ public class Jobs implements EventSourced<Jobs.State, Jobs.Command, Jobs.Event, 
         return command instanceof Enqueue;
     }
 
-    private Decision<Event, Reply> persist(State state, Effects effects, Event event) {
-        return effects.persist(event, apply(state, event).jobs().get(event.id()));
+    private Decision<Event, Reply> persist(Effects effects, Event event) {
+        return effects.persistThenReply(event, (State after) -> after.jobs().get(event.id()));
     }
 
     private static Job running(State state, String id, long token) {
