@@ -5,6 +5,7 @@ import akka.actor.typed.Extension;
 import com.typesafe.config.Config;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.LibraryDefaults;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.ServiceClient;
 import io.ringfence.api.internal.client.WaitingBytes;
@@ -30,10 +31,6 @@ import java.util.function.Function;
 public final class RingfenceClient implements Extension {
     private static final FactoryId<RingfenceClient> ID = new FactoryId<>(RingfenceClient::new);
     private static final String SETTINGS = "ringfence.client";
-    private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
-
-    /** The overhead of a message around its payload. */
-    private static final int ENVELOPE_BYTES = 64 * 1024;
 
     /** Each codec has its own actors, so a new codec for each request would leak actors. */
     private static final int CODECS_MAX = 16;
@@ -55,7 +52,7 @@ public final class RingfenceClient implements Extension {
         this.system = system;
         LibraryDefaults.check(system.settings().config(), Map.of("ringfence-api", SETTINGS));
         Config settings = system.settings().config().getConfig(SETTINGS);
-        long frame = system.settings().config().getBytes(FRAME) - ENVELOPE_BYTES;
+        long frame = SizeLimits.messageBytes(system.settings().config());
         this.commandBytesMax = (int) Math.min(settings.getBytes("command-size"), frame);
     }
 

@@ -332,19 +332,4 @@ class EntityLimitsTest {
         done(notes.submit(new Notes.Delete(neighbour), TIMEOUT));
         await(() -> assertThat(effects(GROUP, 0).status().timers()).isZero());
     }
-
-    @Test
-    void theLargestEntityIsNamedWhenItGrowsAndCanBeDeleted() {
-        int limit = 256 << 10;
-        int length = limit - 30;
-        Outcome<String> outcome = submit(new Notes.Write("huge", "a".repeat(length - 20)), TIMEOUT);
-
-        assertThat(rejection(outcome).reason())
-                .contains(
-                        "the entity note/huge",
-                        "its state has 262",
-                        "ringfence.leader.command-size");
-        done(notes.submit(new Notes.Write("huge", "a".repeat(length - 100)), TIMEOUT));
-        done(notes.submit(new Notes.Delete("huge"), TIMEOUT));
-    }
 }

@@ -74,7 +74,7 @@ class RingfenceConfigTest {
         Settings settings = Settings.of(config);
         long frame = config.getBytes("akka.remote.artery.advanced.maximum-frame-size");
         assertThat(2L * settings.leader().batchBytesMax()).isLessThanOrEqualTo(frame);
-        assertThat(settings.replyBytesMax() + 65_536L).isLessThanOrEqualTo(frame);
+        assertThat(settings.sizes().replyBytes() + 65_536L).isLessThanOrEqualTo(frame);
     }
 
     /** A guest's application decides when to give up. A standalone node may bootstrap instead. */

@@ -31,6 +31,7 @@ import java.util.random.RandomGenerator;
  *   <li>{@code onTimer} is missing, throws for a timer that the entity has scheduled, or acts on a
  *       name that it has not;
  *   <li>an entity returns null, or throws a {@link NullPointerException} or an {@link Error};
+ *   <li>a node would reject a generated command, its decision or its entity as too large;
  *   <li>an {@link #invariant} is broken.
  * </ul>
  *

@@ -24,7 +24,7 @@ final class EntryCheck<S, C, R> {
     Result check(MachineReplica<S, C, R> copy, LogEntry entry) {
         S before = copy.state();
         C command = subject.originals().apply(entry);
-        RoundTrip.ofCommands(codec).require(entry, command);
+        RoundTrip.requireCommand(codec, entry, command);
         requireStableSnapshot(before, entry);
         requireNoMutation(before, entry);
         Result first = fresh(before).apply(entry);
@@ -67,7 +67,7 @@ final class EntryCheck<S, C, R> {
         requireUnchanged(
                 given,
                 applied.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
-        applied.map(Applied::reply).ifPresent(r -> RoundTrip.ofReplies(codec).require(entry, r));
+        applied.map(Applied::reply).ifPresent(r -> RoundTrip.requireReply(codec, entry, r));
         if (entry.query().length == 0) return;
         C query = codec.decodeCommand(entry.query().clone());
         new Call(codec, entry, query).query(() -> machine.query(state, entry.context(), query));

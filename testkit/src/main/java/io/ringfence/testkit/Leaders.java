@@ -9,6 +9,8 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.DecisionEffects;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import java.time.Duration;
@@ -142,6 +144,7 @@ final class Leaders<S, C, E, R> {
             List<LogEntry> entries = decision.events().stream().map(e -> entry(input, e)).toList();
             S after = Call.onTimer(input, key, () -> fold(state, entries));
             states.requireUnchanged(given, Property.STATE_IS_KEPT);
+            requireFits(input, state, entries, decision);
             log.addAll(entries);
             ahead =
                     after(
@@ -151,6 +154,21 @@ final class Leaders<S, C, E, R> {
                             DecisionEffects.of(decision).firing(key, context.timeMillis()));
         }
         return ahead;
+    }
+
+    /** The reply has its own check, and {@link MessagesCheck} counts the messages too. */
+    private void requireFits(
+            LogEntry input, S state, List<LogEntry> entries, Decision<E, R> decision) {
+        List<Payload> events = entries.stream().map(each -> Payload.wrap(each.command())).toList();
+        var encoded =
+                new EncodedDecision<>(
+                        events,
+                        Payload.EMPTY,
+                        Optional.empty(),
+                        state,
+                        List.of(),
+                        DecisionEffects.of(decision));
+        NodeLimits.check(input, () -> NodeLimits.require(inGroup.hooks(), state, encoded));
     }
 
     /** Throws as a leader does, if the decision has a message that cannot be sent. */
@@ -181,7 +199,7 @@ final class Leaders<S, C, E, R> {
     private Speculative<S> decide(
             Speculative<S> ahead, LogEntry input, C original, List<LogEntry> log) {
         S state = ahead.state();
-        C command = RoundTrip.ofCommands(codec).require(input, original);
+        C command = RoundTrip.requireCommand(codec, input, original);
         EntryCheck.Given<S> given = states.given(state, input);
         checkQuery(given);
 
@@ -199,8 +217,9 @@ final class Leaders<S, C, E, R> {
                 given,
                 after.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
         if (replied.isEmpty()) return ahead;
+        requireFits(input, state, entries, decision.get());
         R reply = replied.get().reply();
-        if (reply != null) RoundTrip.ofReplies(codec).require(input, reply);
+        if (reply != null) RoundTrip.requireReply(codec, input, reply);
         log.addAll(entries);
         return after(ahead, after.get(), decision.get(), DecisionEffects.of(decision.get()));
     }
@@ -214,7 +233,7 @@ final class Leaders<S, C, E, R> {
                 new Call(codec, input, query)
                         .query(() -> machine.query(given.state(), input.context(), query));
         states.requireUnchanged(given, Property.QUERIES_CHANGE_NOTHING);
-        answer.ifPresent(reply -> RoundTrip.ofReplies(codec).require(input, reply));
+        answer.ifPresent(reply -> RoundTrip.requireReply(codec, input, reply));
     }
 
     /** The leader applies the decoded event, as every other replica does. */

@@ -49,8 +49,9 @@ import java.util.stream.Stream;
  * <p>Commands, events and replies pass through their codecs, and timers fire in the same order as
  * in a group. The clock only moves in {@link #advance} and {@link #stepClock}. An exception from
  * the state machine, including {@code onTimer}, propagates to the caller and changes nothing. So
- * does an {@link IllegalStateException} if the state machine changes its state in place. Not
- * thread-safe.
+ * does an {@link IllegalStateException} if the state machine changes its state in place, and an
+ * {@link IllegalArgumentException} for what a node rejects as too large. The size limits are those
+ * of {@code application.conf}. Not thread-safe.
  */
 public final class MachineRun<S, C, E, R> {
     /** The default start time of a run. */
@@ -129,18 +130,28 @@ public final class MachineRun<S, C, E, R> {
     private Payload decide(C command, Metadata metadata, UnaryOperator<EntryEffects> more) {
         fireUntil(nowMillis);
         EncodedDecision<S> decided =
-                machine.decide(state, next(metadata), readBack(command), guard);
+                limited(machine.decide(state, next(metadata), readBack(command), guard));
         append(decided, more.apply(decided.effects()), metadata);
         return decided.reply();
     }
 
     private C readBack(C command) {
-        return machine.codec().decodeCommand(machine.codec().encodeCommand(command));
+        byte[] bytes = machine.codec().encodeCommand(command);
+        NodeLimits.requireCommand(bytes);
+        return machine.codec().decodeCommand(bytes);
+    }
+
+    private EncodedDecision<S> limited(EncodedDecision<S> decided) {
+        return NodeLimits.require(machine.hooks(), state, decided);
     }
 
     public R query(C query) {
         EntryId last = index == 0 ? EntryId.ZERO : EntryId.of(1, index);
-        return machine.definition().query(state, context(last, Metadata.NONE), readBack(query));
+        R answer = machine.definition().query(state, context(last, Metadata.NONE), readBack(query));
+        if (answer != null) {
+            NodeLimits.requireAnswer(machine.codec(), machine.codec().encodeReply(answer));
+        }
+        return answer;
     }
 
     /** Advances the clock, fires each timer at its own time, and returns the timers' events. */
@@ -177,7 +188,7 @@ public final class MachineRun<S, C, E, R> {
             ScheduledTimer timer = next.get();
             nowMillis = Math.max(nowMillis, timer.atMillis());
             EncodedDecision<S> decided =
-                    machine.onTimer(state, next(Metadata.NONE), timer.key(), guard);
+                    limited(machine.onTimer(state, next(Metadata.NONE), timer.key(), guard));
             append(decided, decided.effects().firing(timer.key(), nowMillis), Metadata.NONE);
         }
     }
@@ -201,7 +212,7 @@ public final class MachineRun<S, C, E, R> {
         Context context =
                 new Context(
                         EntryId.of(1, index + 1), millis, version, millis - stepsMillis, Map.of());
-        return machine.onTimer(state, context, key, guard);
+        return limited(machine.onTimer(state, context, key, guard));
     }
 
     private Context next(Metadata metadata) {

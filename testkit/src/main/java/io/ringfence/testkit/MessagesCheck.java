@@ -91,6 +91,10 @@ record MessagesCheck<S, C, E, R>(
             try {
                 partition.submit(command);
                 steps.add("command " + command);
+            } catch (NodeLimits.Exceeded e) {
+                // The text of such a command may be huge.
+                throw violation(Property.SIZES_FIT, "after these steps, " + e.getMessage())
+                        .causedBy(e);
             } catch (RuntimeException e) {
                 steps.add("rejected " + command);
                 // Leaders finds these mistakes in other state machines.

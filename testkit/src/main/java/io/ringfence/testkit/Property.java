@@ -11,6 +11,9 @@ enum Property {
     NO_PROGRAMMING_ERROR(
             "no command causes a programming error",
             "fix the error, or reject such a command with an IllegalArgumentException"),
+    SIZES_FIT(
+            "commands, decisions, replies and entities fit the size limits of a node",
+            "keep less in one place, or raise the limit in application.conf"),
     COMMANDS_FINISH(
             "every command finishes",
             "a slow command blocks its group: reject values that cause this much work"),

@@ -8,6 +8,7 @@ import io.ringfence.api.internal.values.ReadBackFailure;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -36,6 +37,24 @@ record RoundTrip<T, B>(Property property, Function<T, B> encoder, Function<B, T>
                 Property.SNAPSHOTS_RESTORE,
                 state -> Digests.records(codec, state, version),
                 records -> codec.decode(records.iterator()));
+    }
+
+    /** Returns the decoded command, which a node must accept too. */
+    static <C> C requireCommand(Codec<C, ?> codec, LogEntry at, C command) {
+        return requireFitting(ofCommands(codec), at, command, NodeLimits::requireCommand);
+    }
+
+    /** A node must be able to send the reply too. */
+    static <R> void requireReply(Codec<?, R> codec, LogEntry at, R reply) {
+        requireFitting(
+                ofReplies(codec), at, reply, bytes -> NodeLimits.requireAnswer(codec, bytes));
+    }
+
+    private static <T> T requireFitting(
+            RoundTrip<T, byte[]> trip, LogEntry at, T value, Consumer<byte[]> limit) {
+        byte[] bytes = trip.encode(at, value);
+        NodeLimits.check(at, () -> limit.accept(bytes));
+        return trip.decode(at, value, bytes);
     }
 
     /** Returns the decoded value. The encoder must accept the value. */

@@ -24,10 +24,15 @@ public interface MachineHooks<C> {
         return cause;
     }
 
-    /** Replaces a decision that is too large with a shorter one, or with a rejection of its own. */
-    default <S> Optional<EncodedDecision<S>> tooLarge(
-            S before, EncodedDecision<S> decided, int bytesMax) {
-        return Optional.empty();
+    /** Learns of each write that leaves an entity above half of its limit. */
+    interface LargeEntities {
+        void written(String id, int bytes, int bytesMax);
+    }
+
+    /** The decision, a shorter one, or its rejection. Throws only if a read from disk fails. */
+    default <S> EncodedDecision<S> limited(
+            S before, EncodedDecision<S> decided, SizeLimits limits, LargeEntities large) {
+        return limits.limited(before, decided);
     }
 
     /** What the inspector shows of a command whose decision has no events. */

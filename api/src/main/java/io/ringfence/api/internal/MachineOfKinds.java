@@ -6,6 +6,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.KindTypes;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.TypeShape;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,13 @@ public interface MachineOfKinds<S, C, E, R> extends Partitioned<S, C, E, R>, Mac
     MachineOfKinds<S, C, E, R> readBy(List<TypeShape> readers);
 
     /** Marks the codec of such a state machine, whose commands are JSON. */
-    interface Commands<C, R> extends Codec<C, R> {}
+    interface Commands<C, R> extends Codec<C, R> {
+        /** Whether the encoded reply may contain the state of an entity. Decodes nothing. */
+        boolean hasState(Payload reply);
+
+        /** Whether the encoded command is an operator's, and may be as large as an entity. */
+        boolean isLargeRepair(Payload command);
+    }
 
     static Optional<MachineOfKinds<?, ?, ?, ?>> in(StateMachine<?, ?, ?> machine) {
         return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced

@@ -39,6 +39,9 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     private static final byte[] YES = {1};
     private static final ByteBuffer SCAN = ByteBuffer.wrap(Frames.bytes("{\"@\":{\"Scan\":"));
 
+    private static final ByteBuffer LARGE =
+            ByteBuffer.wrap(Frames.bytes("{\"" + LARGE_REPAIR + "\":"));
+
     private record Field(String name, byte[] json) {}
 
     private final Kinds kinds;
@@ -93,8 +96,22 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
 
     /** Decodes nothing, because a replica asks this for each query. */
     static boolean isScan(Payload query) {
-        return query.size() > SCAN.limit()
-                && query.buffer().slice().limit(SCAN.limit()).equals(SCAN);
+        return startsWith(query, SCAN);
+    }
+
+    @Override
+    public boolean isLargeRepair(Payload command) {
+        return startsWith(command, LARGE);
+    }
+
+    @Override
+    public boolean hasState(Payload reply) {
+        return reply.size() > 0 && reply.buffer().get() == STATE.length;
+    }
+
+    private static boolean startsWith(Payload bytes, ByteBuffer start) {
+        return bytes.size() > start.limit()
+                && bytes.buffer().slice().limit(start.limit()).equals(start);
     }
 
     @Override

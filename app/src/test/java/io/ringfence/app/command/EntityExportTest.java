@@ -483,10 +483,10 @@ class EntityExportTest {
                                 "invoice",
                                 file(line("b/2", "é").getBytes(StandardCharsets.ISO_8859_1))))
                 .contains("line 1", "not UTF-8");
-        assertThat(failure(1, "import", "invoice", file(line("b/2", "x".repeat(300_000)))))
-                .contains("line 1", "too large", "The limit is 262144 bytes");
+        assertThat(failure(1, "import", "invoice", file(line("b/2", "x".repeat(1 << 20)))))
+                .contains("line 1", "too large", "the limit is 1048576 bytes");
         assertThat(failure(2, "import", "invoice", file("", line("b/2", "x".repeat(2 << 20)))))
-                .contains("line 2", "has more than 1,048,576 bytes");
+                .contains("line 2", "has more than 1,572,864 bytes");
         assertThat(done(invoices.scan("b/", "", 9, TIMEOUT))).containsOnlyKeys("b/1");
     }
 

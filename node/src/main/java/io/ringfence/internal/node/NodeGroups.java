@@ -16,7 +16,9 @@ import io.ringfence.OwnershipSetup;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineOfKinds;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.internal.node.membership.ForcedDisconnect;
 import io.ringfence.internal.node.membership.NamesakesActor;
@@ -27,7 +29,6 @@ import io.ringfence.internal.node.validation.CertificateExpiry;
 import io.ringfence.internal.node.validation.GroupValidator;
 import io.ringfence.internal.node.validation.NodeAddress;
 import io.ringfence.internal.replica.config.FailoverBound;
-import io.ringfence.internal.replica.config.GuestConfig;
 import io.ringfence.internal.replica.config.Rosters;
 import io.ringfence.internal.replica.config.Settings;
 import io.ringfence.internal.replica.config.Settings.SizeSetting;
@@ -218,11 +219,12 @@ public final class NodeGroups {
     /** Akka would drop the messages that carry a larger shape. */
     private GroupTypes types(Group<?, ?, ?> group) {
         GroupTypes types = GroupTypes.of(Groups.machine(group), settings.manual());
-        long needed = (long) types.program(false).shape().sizeBytes() + GuestConfig.ENVELOPE_BYTES;
-        if (needed <= settings.frameBytes()) return types;
+        long bytes = types.program(false).shape().sizeBytes();
+        if (bytes <= settings.sizes().messageBytes()) return types;
         throw new IllegalArgumentException(
                 "the types of the group %s need %d bytes in a message: raise %s on every member"
-                        .formatted(group.name(), needed, GuestConfig.FRAME));
+                        .formatted(
+                                group.name(), bytes + SizeLimits.ENVELOPE_BYTES, SizeLimits.FRAME));
     }
 
     /** Refuses the release if it cannot read what waits in this node's replicas of those groups. */
@@ -503,13 +505,14 @@ public final class NodeGroups {
 
     private <S, C, R> LocalGroupHandle<C, R> spawn(
             StateMachine<S, C, R> stateMachine, GroupContext shared, String actorName) {
-        int replyBytesMax = settings.replyBytesMax();
+        int replyBytesMax = settings.sizes().replyBytes();
+        boolean ofEntities = MachineOfKinds.in(stateMachine).isPresent();
         SizeSetting kept = settings.groups().keptChanges();
         NodeHeap heap = NodeHeap.of(system);
         ChangeHistory<R> changes =
                 new ChangeHistory<>(
                         stateMachine.codec(),
-                        replyBytesMax,
+                        ofEntities ? settings.sizes().stateReplyBytes() : replyBytesMax,
                         () -> budget.changeBytes(kept, replyBytesMax, heap.isGivingBack()));
         Machine<S, C, R> machine = new Machine<>(stateMachine, replyBytesMax, changes, shared);
         SoleOwnership sole = new SoleOwnership(OwnershipSetup.of(system));

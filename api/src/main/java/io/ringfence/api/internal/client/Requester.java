@@ -6,6 +6,8 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
@@ -40,6 +42,7 @@ public final class Requester<C, R> {
 
     private final Codec<C, R> codec;
     private final int commandBytesMax;
+    private final int messageBytesMax;
     private final Consumer<ClientRequest> receiver;
     private final CompletableFuture<?> terminated;
     private final OpenSessions sessions;
@@ -60,6 +63,7 @@ public final class Requester<C, R> {
             Consumer<ClientRequest> receiver) {
         this.codec = codec;
         this.commandBytesMax = commandBytesMax;
+        this.messageBytesMax = SizeLimits.messageBytes(system.settings().config());
         this.terminated = system.getWhenTerminated().toCompletableFuture();
         this.receiver = receiver;
         this.callbacks = callbacks;
@@ -70,6 +74,7 @@ public final class Requester<C, R> {
     private Requester(Requester<C, R> shared, Predicate<C> keyed) {
         this.codec = shared.codec;
         this.commandBytesMax = shared.commandBytesMax;
+        this.messageBytesMax = shared.messageBytesMax;
         this.terminated = shared.terminated;
         this.receiver = shared.receiver;
         this.callbacks = shared.callbacks;
@@ -142,10 +147,18 @@ public final class Requester<C, R> {
         } catch (Throwable e) {
             return rejected(new Rejection.BadRequest(FailureText.of(e)));
         }
-        if (payload.size() > commandBytesMax) {
-            return rejected(new Rejection.TooLarge(payload.size(), commandBytesMax));
+        int bytesMax =
+                payload.size() > commandBytesMax && isLargeRepair(payload)
+                        ? messageBytesMax
+                        : commandBytesMax;
+        if (payload.size() > bytesMax) {
+            return rejected(new Rejection.TooLarge(payload.size(), bytesMax));
         }
         return send(operation.apply(payload), within).thenApply(this::decoded);
+    }
+
+    private boolean isLargeRepair(Payload command) {
+        return codec instanceof MachineOfKinds.Commands<?, ?> kinds && kinds.isLargeRepair(command);
     }
 
     /** What the command counts while it waits. If it cannot be encoded, sending it reports that. */

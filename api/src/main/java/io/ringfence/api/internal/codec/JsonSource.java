@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 
 /** Parses the JSON that an operator has written, without changing a digit or a character. */
 public final class JsonSource {
-    /** The size of one value, such as a line of an import. A request may have twice as much. */
-    public static final int BYTES_MAX = 1 << 20;
+    /** The size of one value, such as the line of the largest entity. A request may have 2 MiB. */
+    public static final int BYTES_MAX = 3 << 19;
 
     private static final JsonFactory JSON =
             JsonFactory.builder()

@@ -96,16 +96,20 @@ public final class ValueText {
         return length;
     }
 
-    /** Control characters and halves of surrogate pairs are escaped, so that a log shows them. */
     private static String excerpt(String text, int from) {
         int to = Math.min(text.length(), from + CHARACTERS_MAX);
-        StringBuilder shown = new StringBuilder(from > 0 ? "..." : "");
-        for (int point : text.substring(from, to).codePoints().toArray()) {
+        String shown = (from > 0 ? "..." : "") + escaped(text.substring(from, to));
+        return to < text.length() ? shown + "... " + text.length() + " characters" : shown;
+    }
+
+    /** Escapes control characters and halves of surrogate pairs, so that a log shows them. */
+    public static String escaped(String text) {
+        StringBuilder shown = new StringBuilder();
+        for (int point : text.codePoints().toArray()) {
             boolean half = Character.getType(point) == Character.SURROGATE;
             if (half || Character.isISOControl(point)) shown.append("\\u%04X".formatted(point));
             else shown.appendCodePoint(point);
         }
-        if (to < text.length()) shown.append("... ").append(text.length()).append(" characters");
         return shown.toString();
     }
 }

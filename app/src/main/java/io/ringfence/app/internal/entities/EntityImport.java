@@ -1,6 +1,7 @@
 package io.ringfence.app.internal.entities;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.api.internal.codec.JsonSource;
 import io.ringfence.app.internal.support.ClientCommand;
 import io.ringfence.app.internal.support.CommandFailure;
 import io.ringfence.app.internal.support.Exit;
@@ -19,7 +20,9 @@ import picocli.CommandLine.Option;
 
 /** {@code import KIND}: sends batches of lines, which a node parses and submits at its own pace. */
 public final class EntityImport {
-    private static final int BATCH_BYTES_MAX = 1 << 20;
+    /** Leaves room in a request for one more line of any size. */
+    private static final int BATCH_BYTES_MAX = (2 << 20) - JsonSource.BYTES_MAX;
+
     private static final int BATCH_LINES_MIN = 1_024;
     private static final int BAD_REQUEST = 400;
 

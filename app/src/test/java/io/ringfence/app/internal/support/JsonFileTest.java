@@ -60,11 +60,11 @@ class JsonFileTest {
 
     @Test
     void anArrayMayBeLargerThanALine() throws IOException {
-        String element = "{\"a\":\"" + "x".repeat(600_000) + "\"}";
+        String element = "{\"a\":\"" + "x".repeat(800_000) + "\"}";
 
         assertThat(read("[" + element + "," + element + ",[" + element + "," + element + "]]"))
                 .hasSize(3)
-                .endsWith("element 3 (line 1): it has more than 1,048,576 bytes");
+                .endsWith("element 3 (line 1): it has more than 1,572,864 bytes");
     }
 
     @Test

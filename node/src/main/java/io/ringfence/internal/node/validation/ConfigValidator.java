@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import io.ringfence.api.internal.MajorityLease;
-import io.ringfence.internal.replica.config.GuestConfig;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.internal.replica.config.Roles;
 import io.ringfence.internal.replica.config.Rosters;
 import io.ringfence.internal.replica.config.Settings;
@@ -133,7 +133,7 @@ public final class ConfigValidator {
     private void frame() {
         fits("ringfence.leader.batch-size", settings.leader().batchBytesMax());
         fits("ringfence.leader.command-size", settings.leader().commandBytesMax());
-        fits("ringfence.reply-size", settings.replyBytesMax());
+        fits("ringfence.reply-size", settings.sizes().replyBytes());
     }
 
     /** Otherwise a bad setting would only show when a replica fails to load its snapshot. */
@@ -147,12 +147,12 @@ public final class ConfigValidator {
     }
 
     private void fits(String path, long bytes) {
-        long frame = config.getBytes(GuestConfig.FRAME);
+        long frame = config.getBytes(SizeLimits.FRAME);
         rejectIf(
-                bytes + GuestConfig.ENVELOPE_BYTES > frame,
+                bytes + SizeLimits.ENVELOPE_BYTES > frame,
                 ("%s (%d bytes) plus %d bytes of overhead exceeds %s (%d bytes);"
                                 + " Akka would drop such messages")
                         .formatted(
-                                path, bytes, GuestConfig.ENVELOPE_BYTES, GuestConfig.FRAME, frame));
+                                path, bytes, SizeLimits.ENVELOPE_BYTES, SizeLimits.FRAME, frame));
     }
 }

@@ -2,6 +2,7 @@ package io.ringfence.internal.replica.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.internal.SizeLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +11,6 @@ import java.util.Map;
  * Adapts the settings of a guest replica to the application's actor system, which keeps its own.
  */
 public final class GuestConfig {
-    public static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
-
-    /** The bytes reserved in a frame for everything but the payload. */
-    public static final int ENVELOPE_BYTES = 64 * 1024;
 
     /** The smallest usable size limit. {@code ConfigValidator} rejects frames too small for it. */
     private static final long BYTES_MIN = 32 * 1024;
@@ -35,9 +32,9 @@ public final class GuestConfig {
 
     /** Returns the size limits of a resolved configuration, each capped to fit into a frame. */
     public static Config sizes(Config all) {
-        long available = Math.max(BYTES_MIN, all.getBytes(FRAME) - ENVELOPE_BYTES);
+        long available = Math.max(BYTES_MIN, SizeLimits.messageBytes(all));
         Map<String, Object> sizes = new LinkedHashMap<>();
         for (String path : SIZES) sizes.put(path, Math.min(all.getBytes(path), available));
-        return ConfigFactory.parseMap(sizes, "what fits into " + FRAME);
+        return ConfigFactory.parseMap(sizes, "what fits into " + SizeLimits.FRAME);
     }
 }

@@ -6,8 +6,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.internal.FactoryId;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.SessionLimits;
+import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.leader.Candidacy;
 import io.ringfence.protocol.internal.values.Follower;
 import io.ringfence.protocol.internal.values.LeaderSettings;
@@ -25,7 +27,7 @@ import java.time.Duration;
  * @param clockOffset added to this machine's wall clock, for tests of clock skew
  * @param drain how long a leader that is asked to stop may take to complete the requests that it
  *     has accepted
- * @param replyBytesMax the size limit for the reply to a command or query
+ * @param sizes the limits of commands, replies and entities, in the newest data format
  * @param reserveAhead how far ahead a leader reserves values that it issues from memory, such as
  *     timestamps
  * @param statusTimeout how long a replica may take to report its status
@@ -47,7 +49,7 @@ public record Settings(
         Duration tick,
         Duration clockOffset,
         Duration drain,
-        int replyBytesMax,
+        SizeLimits sizes,
         Duration reserveAhead,
         Duration statusTimeout,
         int requestsMax,
@@ -61,7 +63,6 @@ public record Settings(
         boolean skipsSnapshots,
         int heapFullPercent,
         long budgetBytes,
-        long frameBytes,
         Candidacy.Times election,
         Groups groups,
         SizeSetting outboxSize,
@@ -137,7 +138,11 @@ public record Settings(
                 ringfence.getDuration("tick"),
                 ringfence.getDuration("clock-offset"),
                 ringfence.getDuration("leader.drain"),
-                bytes(ringfence, "reply-size"),
+                new SizeLimits(
+                        leader.commandBytesMax(),
+                        bytes(ringfence, "reply-size"),
+                        SizeLimits.messageBytes(config),
+                        Feature.HIGHEST_FORMAT),
                 ringfence.getDuration("leader.reserve-ahead"),
                 ringfence.getDuration("status-timeout"),
                 ringfence.getInt("requests"),
@@ -151,7 +156,6 @@ public record Settings(
                 skipsSnapshots(config, snapshots),
                 heapFullPercent(config),
                 budgetBytes(config, Runtime.getRuntime().maxMemory()),
-                config.getBytes(GuestConfig.FRAME),
                 election(config, leader),
                 new Groups(config),
                 SizeSetting.of(config, "ringfence.outbox.size"),

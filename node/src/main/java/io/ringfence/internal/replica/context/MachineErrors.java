@@ -1,8 +1,12 @@
 package io.ringfence.internal.replica.context;
 
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.MachineHooks;
+import io.ringfence.api.internal.values.ValueText;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,15 +15,17 @@ import org.slf4j.LoggerFactory;
  * Logs the stack traces of the errors of one group's state machine. Clients can repeat a failing
  * command at any rate, so each class of error is logged once a minute for each call. Thread-safe.
  */
-public final class MachineErrors {
+public final class MachineErrors implements MachineHooks.LargeEntities {
     private static final Logger LOG = LoggerFactory.getLogger(MachineErrors.class);
     private static final long PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int CAUSES_MAX = 5;
+    private static final int LARGE_ENTITIES_MAX = 100;
 
     private record Kind(String call, Class<?> thrown) {}
 
     private final String group;
     private final Map<Kind, Long> loggedAtNanos = new ConcurrentHashMap<>();
+    private final Set<String> largeEntities = new HashSet<>();
 
     public MachineErrors(String group) {
         this.group = group;
@@ -51,6 +57,23 @@ public final class MachineErrors {
                 "a timer of group {} is postponed (logged at most once a minute): {}",
                 group,
                 (key + ": " + why).replaceAll("[\\p{Cc}\\v]", " "));
+    }
+
+    /** Warns once of each entity. Keys come from clients, so only the first ones are named. */
+    @Override
+    public synchronized void written(String id, int bytes, int bytesMax) {
+        if (largeEntities.size() == LARGE_ENTITIES_MAX || !largeEntities.add(id)) return;
+        LOG.warn(
+                "the entity {} of group {} has {} bytes, which is more than half of the limit of {}"
+                        + " bytes: keep less in this entity, or split it, as docs/use/entities.md"
+                        + " shows{}",
+                ValueText.escaped(id),
+                group,
+                bytes,
+                bytesMax,
+                largeEntities.size() == LARGE_ENTITIES_MAX
+                        ? ". Further large entities of this group are not logged"
+                        : "");
     }
 
     private boolean isDue(Kind kind) {

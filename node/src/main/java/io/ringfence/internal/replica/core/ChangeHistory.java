@@ -118,10 +118,13 @@ public final class ChangeHistory<R> {
         }
     }
 
-    /** Drops the oldest changes above the limit, which may also fall while nothing is added. */
+    /**
+     * Drops the oldest changes above the limit, which may also fall while nothing is added. The
+     * newest change stays unless the limit is 0, because many partitions may divide the limit.
+     */
     synchronized void trim() {
         long limit = bytesMax.getAsLong();
-        while (bytes > limit) forgetOldest();
+        while (bytes > limit && (kept.size() > 1 || limit == 0)) forgetOldest();
     }
 
     /** Drops the changes up to that entry. A watch that has seen them is not affected. */

@@ -4,6 +4,8 @@ import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
@@ -43,14 +45,14 @@ import java.util.stream.Stream;
  * throws rejects the command, even a JVM error: the state is immutable, and no replica repeats the
  * decision. Only {@link StateUnavailable} passes through, and stops the leader.
  *
- * @param bytesMax the maximum total size of one command's events, effects and reply
+ * @param sizes has the active data format too
  * @param stepsMillis the sum of all clock steps before the entries that it decides
  * @param origin drawn by each leader, so even a copy of all disks gives its new events other keys
  * @param types what the other nodes can read
  */
 public record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
-        int bytesMax,
+        SizeLimits sizes,
         ReplicaMetrics metrics,
         GroupContext shared,
         long stepsMillis,
@@ -65,13 +67,13 @@ public record EventDecider<S, C>(
 
     EventDecider(
             EventSourcedMachine<S, C, ?, ?> machine,
-            int bytesMax,
+            SizeLimits sizes,
             ReplicaMetrics metrics,
             GroupContext shared,
             long stepsMillis) {
         this(
                 machine,
-                bytesMax,
+                sizes,
                 metrics,
                 shared,
                 stepsMillis,
@@ -168,19 +170,8 @@ public record EventDecider<S, C>(
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }
 
-    /** Keeps the events, the effects and the reply within the size of one command. */
     private EncodedDecision<S> limited(S before, EncodedDecision<S> decided) {
-        if (decided.sizeBytes() <= bytesMax) return decided;
-        String parts =
-                decided.effects().isEmpty()
-                        ? "its events and its reply"
-                        : "its events, effects and reply";
-        String why =
-                "%s have %s bytes, and may have %s together (ringfence.leader.command-size)"
-                        .formatted(parts, decided.sizeBytes(), bytesMax);
-        return machine.hooks()
-                .tooLarge(before, decided, bytesMax)
-                .orElseGet(() -> EncodedDecision.refused(why, before));
+        return machine.hooks().limited(before, decided, sizes, errors());
     }
 
     private String nameOf(C command, EncodedDecision<S> decision) {
@@ -296,7 +287,7 @@ public record EventDecider<S, C>(
         byte[] bytes = command.toByteArray();
         C decoded = machine.codec().decodeCommand(bytes);
         Payload message = Payload.wrap(machine.hooks().addressed(decoded, bytes));
-        return message.size() <= bytesMax ? message : command;
+        return message.size() <= sizes.commandBytes() ? message : command;
     }
 
     @Override
@@ -315,8 +306,26 @@ public record EventDecider<S, C>(
 
     @Override
     public EventDecider<S, C> afterSteps(long sumMillis) {
+        return new EventDecider<>(machine, sizes, metrics, shared, sumMillis, origin, types, reads);
+    }
+
+    @Override
+    public EventDecider<S, C> inFormat(int format) {
         return new EventDecider<>(
-                machine, bytesMax, metrics, shared, sumMillis, origin, types, reads);
+                machine,
+                sizes.inFormat(format),
+                metrics,
+                shared,
+                stepsMillis,
+                origin,
+                types,
+                reads);
+    }
+
+    @Override
+    public boolean takesLarge(Payload command) {
+        return machine.codec() instanceof MachineOfKinds.Commands<?, ?> kinds
+                && kinds.isLargeRepair(command);
     }
 
     @Override
@@ -324,7 +333,7 @@ public record EventDecider<S, C>(
         if (readers.equals(types.readers())) return this;
         return new EventDecider<>(
                 machine.readBy(readers.shapes()),
-                bytesMax,
+                sizes,
                 metrics,
                 shared,
                 stepsMillis,

@@ -21,11 +21,6 @@ final class KeptChange<R> {
         this.codec = codec;
     }
 
-    /** The encoded size. */
-    int bytes() {
-        return encoded.length;
-    }
-
     Change<R> change() {
         WeakReference<R> known = decoded;
         R what = known == null ? null : known.get();

@@ -12,6 +12,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.legacy.OldFormats;
@@ -108,7 +109,16 @@ public final class Machine<S, C, R> {
         appliedDigest.use(old.flatMap(OldReplay::hash));
         replies =
                 new Replies<>(
-                        codec, replyBytesMax, errors(), types().commonReplies(codec, shape), old);
+                        codec,
+                        sizes(shared.settings().sizes().commandBytes()),
+                        errors(),
+                        types().commonReplies(codec, shape),
+                        old);
+    }
+
+    private SizeLimits sizes(int commandBytesMax) {
+        int messageBytes = shared.settings().sizes().messageBytes();
+        return new SizeLimits(commandBytesMax, replyBytesMax, messageBytes, format);
     }
 
     Codec<C, R> codec() {
@@ -176,14 +186,14 @@ public final class Machine<S, C, R> {
      * The initial speculative state for the local leader; empty unless the machine is
      * event-sourced.
      *
-     * @param bytesMax see {@link EventDecider}
+     * @param bytesMax of a command
      */
     Optional<SpeculativeState> speculativeState(int bytesMax, ReplicaMetrics metrics) {
         if (!(stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine)) {
             return Optional.empty();
         }
         EventDecider<S, C> decider =
-                new EventDecider<>(machine, bytesMax, metrics, shared, stepsMillis);
+                new EventDecider<>(machine, sizes(bytesMax), metrics, shared, stepsMillis);
         return Optional.of(
                 new DecidingState<>(decider, state, sessions, format, effects, stepsMillis));
     }

@@ -59,13 +59,14 @@ final class PendingChanges<R> implements PendingWatch {
             Change<R> change = kept.change();
             Optional<R> what = watched.apply(change.what());
             if (what.isEmpty()) continue;
-            matchingBytes += kept.bytes();
-            if (matchingBytes > history.changeBytesMax()
-                    || matching.size() == ChangeHistory.READ_MAX) {
+            Change<Payload> encoded = history.encoded(new Change<>(change.at(), what.get()));
+            matchingBytes += encoded.what().size();
+            boolean tooLarge = matchingBytes > history.changeBytesMax() && !matching.isEmpty();
+            if (tooLarge || matching.size() == ChangeHistory.READ_MAX) {
                 next = change.at().index();
                 return false;
             }
-            matching.add(history.encoded(new Change<>(change.at(), what.get())));
+            matching.add(encoded);
         }
         next = section.next();
         return true;

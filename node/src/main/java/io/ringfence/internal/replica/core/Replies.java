@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.internal.legacy.OldReplay;
 import io.ringfence.internal.replica.context.ExceptionText;
@@ -20,14 +21,14 @@ import java.util.function.Function;
  * Turns the replies and exceptions of a state machine into outcomes for clients, and into what
  * sessions remember.
  *
- * @param bytesMax of one reply
+ * @param sizes limit one reply
  * @param common encodes a reply for a session, if the codec would do that differently in another
  *     release
  * @param old present while entries of an old data format are replayed
  */
 record Replies<S, C, R>(
         Codec<C, R> codec,
-        int bytesMax,
+        SizeLimits sizes,
         MachineErrors errors,
         Optional<Function<R, byte[]>> common,
         Optional<OldReplay<S, C, R>> old) {
@@ -113,8 +114,9 @@ record Replies<S, C, R>(
     /** The outcome of a query. Throws what the codec throws. */
     Outcome<Payload> answer(R result, EntryId at) {
         Payload encoded = encoded(result);
-        if (encoded.size() <= bytesMax) return new Outcome.Done<>(encoded, at);
-        return failed("the answer of " + tooLarge(encoded));
+        return sizes.answerRefusal(codec, encoded)
+                .map(Replies::failed)
+                .orElseGet(() -> new Outcome.Done<>(encoded, at));
     }
 
     private Payload encoded(R result) {
@@ -127,12 +129,13 @@ record Replies<S, C, R>(
     }
 
     private Outcome<Payload> done(Payload reply, EntryId at) {
+        int bytesMax = sizes.bytesMax(codec, reply);
         if (reply.size() <= bytesMax) return new Outcome.Done<>(reply, at);
-        return new Outcome.Unknown<>("applied, but its reply of " + tooLarge(reply));
-    }
-
-    private String tooLarge(Payload reply) {
-        return reply.size() + " bytes is larger than a reply may be, " + bytesMax;
+        return new Outcome.Unknown<>(
+                "applied, but its reply of "
+                        + reply.size()
+                        + " bytes is larger than a reply may be, "
+                        + bytesMax);
     }
 
     private static Outcome<Payload> failed(String message) {

@@ -82,7 +82,7 @@ final class Scans {
                 new Source(
                         machine.shared(),
                         (EventSourcedMachine<?, ?, ?, ?>) machine.stateMachine(),
-                        machine.replies().bytesMax());
+                        machine.replies().sizes().stateReplyBytes());
         waiting.incrementAndGet();
         waitingBytes.addAndGet(WaitingBytes.of(query.query()));
         THREAD.execute(() -> run(query, source));

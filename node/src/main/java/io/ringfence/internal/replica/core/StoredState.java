@@ -2,7 +2,7 @@ package io.ringfence.internal.replica.core;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.internal.replica.config.GuestConfig;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.StartupException;
@@ -60,16 +60,16 @@ public final class StoredState {
             String group, ReplicaId replica, Config settings, Database database) {
         long needed;
         try {
-            needed = largest(read(group, replica, settings, database)) + GuestConfig.ENVELOPE_BYTES;
+            needed = largest(read(group, replica, settings, database)) + SizeLimits.ENVELOPE_BYTES;
         } catch (CompletionException e) {
             throw new StartupException("the journal cannot be read: " + e.getCause(), e);
         }
-        long frame = settings.getBytes(GuestConfig.FRAME);
+        long frame = settings.getBytes(SizeLimits.FRAME);
         if (needed <= frame) return;
         throw new StartupException(
                 ("%s is %d bytes, and %s of group %s has entries or snapshot chunks that need %d:"
                                 + " set it to at least that size on every member")
-                        .formatted(GuestConfig.FRAME, frame, replica, group, needed));
+                        .formatted(SizeLimits.FRAME, frame, replica, group, needed));
     }
 
     /** The size in bytes of the largest entry or snapshot chunk, without the message envelope. */

@@ -98,6 +98,11 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
                 : entities.with(id, write == Write.DELETE ? null : value, side);
     }
 
+    /** The size of the resulting value. */
+    int valueBytes() {
+        return value.length;
+    }
+
     /** For a deletion, which does not need the state. */
     EntityEvent withoutValue() {
         return new EntityEvent(id, event, write, Frames.NONE, side);

@@ -8,6 +8,7 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine.EncodingFailure;
 import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.codec.KindTypes;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
@@ -285,9 +286,9 @@ public final class EntityMachine
     }
 
     @Override
-    public <S> Optional<EncodedDecision<S>> tooLarge(
-            S before, EncodedDecision<S> decided, int bytesMax) {
-        return LargeDecisions.limited(before, decided, bytesMax);
+    public <S> EncodedDecision<S> limited(
+            S before, EncodedDecision<S> decided, SizeLimits limits, LargeEntities large) {
+        return new LargeDecisions(codec(), limits, large).limited(before, decided);
     }
 
     /**

@@ -1,29 +1,85 @@
 package io.ringfence.internal.replica.entity;
 
+import io.ringfence.api.Codec;
+import io.ringfence.api.internal.MachineHooks;
+import io.ringfence.api.internal.SizeLimits;
+import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
-/** Shortens a decision of an entity that is larger than a command, or says why it is rejected. */
-final class LargeDecisions {
-    private LargeDecisions() {}
+/**
+ * Applies the size limits to the decisions of entities. A decision counts as if it logged the whole
+ * entity, so that its outcome does not depend on what the leader logs.
+ */
+record LargeDecisions(Codec<?, ?> codec, SizeLimits limits, MachineHooks.LargeEntities large) {
+    /** The length that precedes a large state in its value. */
+    private static final int FRAME_BYTES = 3;
 
-    /** Empty for a decision without events, which names no entity. */
-    static <S> Optional<EncodedDecision<S>> limited(
-            S before, EncodedDecision<S> decided, int bytesMax) {
-        List<?> events = decided.decoded();
-        if (events.isEmpty()) return Optional.empty();
-        EntityEvent last = (EntityEvent) events.get(events.size() - 1);
-        EncodedDecision<S> shorter = decided;
-        if (last.write() == EntityEvent.Write.DELETE || last.value().length == 0) {
-            shorter = cancellingAll(shorter, last);
-            if (shorter.sizeBytes() > bytesMax) shorter = withoutFinalState(shorter, last);
+    <S> EncodedDecision<S> limited(S before, EncodedDecision<S> decided) {
+        if (decided.decoded().isEmpty()) {
+            return checked(before, decided, "the decision", decided.sizeBytes(), 0);
         }
-        if (shorter.sizeBytes() <= bytesMax) return Optional.of(shorter);
-        return Optional.of(EncodedDecision.refused(tooLarge(shorter, last, bytesMax), before));
+        EntityEvent last = last(decided);
+        if (last.write() == EntityEvent.Write.DELETE || last.valueBytes() == 0) {
+            return deletion(before, decided, last);
+        }
+        int bytes = bytes(last);
+        if (bytes > limits.entityBytes() && grows((EntityMap) before, last)) {
+            return EncodedDecision.refused(tooLarge(last), before);
+        }
+        EncodedDecision<S> result = entry(before, decided);
+        if (bytes > limits.entityBytes() / 2 && result.refusal().isEmpty()) {
+            large.written(last.id(), bytes, limits.entityBytes());
+        }
+        return result;
+    }
+
+    private static EntityEvent last(EncodedDecision<?> decided) {
+        return (EntityEvent) decided.decoded().get(decided.decoded().size() - 1);
+    }
+
+    private static int bytes(EntityEvent last) {
+        return last.valueBytes() - FRAME_BYTES;
+    }
+
+    /** An entity that a higher limit has allowed may stay as large as it is. */
+    private static boolean grows(EntityMap before, EntityEvent last) {
+        byte[] value = before.get(last.id());
+        return value == null || last.valueBytes() > value.length;
+    }
+
+    private <S> EncodedDecision<S> entry(S before, EncodedDecision<S> decided) {
+        EntityEvent last = last(decided);
+        long entryBytes = decided.sizeBytes() - last.value().length + last.valueBytes();
+        if (entryBytes <= limits.commandBytes()) return decided;
+        // The timers that an entity loses may be as many as it can have.
+        int freeingBytes = last.side().freedBytes() > 0 ? last.side().encode().length : 0;
+        return checked(
+                before,
+                decided,
+                "the decision of the entity " + ValueText.escaped(last.id()),
+                entryBytes,
+                (long) last.valueBytes() + freeingBytes);
+    }
+
+    private <S> EncodedDecision<S> checked(
+            S before, EncodedDecision<S> d, String subject, long entryBytes, long storedBytes) {
+        return limits.limited(
+                before, d, subject, entryBytes, storedBytes, limits.bytesMax(codec, d.reply()));
+    }
+
+    private <S> EncodedDecision<S> deletion(S before, EncodedDecision<S> d, EntityEvent last) {
+        EncodedDecision<S> shorter =
+                d.sizeBytes() > limits.commandBytes() ? cancellingAll(d, last) : d;
+        if (bytes(last) <= limits.entityBytes()) {
+            EncodedDecision<S> whole = entry(before, shorter);
+            if (whole.refusal().isEmpty()) return whole;
+        }
+        return entry(before, withoutFinalState(shorter, last));
     }
 
     /** An entity that is no longer stored has no timers, however many earlier decisions gave it. */
@@ -48,18 +104,14 @@ final class LargeDecisions {
         return new EncodedDecision<>(events, d.reply(), d.refusal(), d.after(), decoded, effects);
     }
 
-    private static String tooLarge(EncodedDecision<?> decided, EntityEvent last, int bytesMax) {
-        StoredEntity stored = StoredEntity.of(last.value());
-        int timers = stored.timers().size();
-        return ("the decision of the entity %s is too large: its state has %s bytes, and with %sits"
-                    + " events, effects and reply it has %s bytes. The limit is %s bytes"
-                    + " (ringfence.leader.command-size). Keep less in this entity, or do less in"
-                    + " one decision")
-                .formatted(
-                        last.id(),
-                        stored.state().length,
-                        timers == 0 ? "" : "the names of its " + timers + " timers and ",
-                        decided.sizeBytes(),
-                        bytesMax);
+    private String tooLarge(EntityEvent last) {
+        return SizeLimits.exceeds(
+                        "the entity "
+                                + ValueText.escaped(last.id())
+                                + " is too large: its state and the names of its timers would have",
+                        bytes(last),
+                        limits.entityBytes(),
+                        limits.entitySetting())
+                + ". Keep less in this entity, or split it";
     }
 }

@@ -66,7 +66,7 @@ public interface ReplicaMessage {
     /**
      * The leader on this node requests the machine's state, once its no-op entry is applied.
      *
-     * @param bytesMax limits the combined size of one command's events and reply
+     * @param bytesMax of a command
      */
     record HandOverState(EntryId fence, int bytesMax, ActorRef<LeaderMessage> to)
             implements ToMachine {}

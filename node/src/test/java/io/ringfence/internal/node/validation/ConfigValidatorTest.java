@@ -46,8 +46,8 @@ class ConfigValidatorTest {
                 "ringfence.leader.heartbeat = 10 ms | shorter than ringfence.tick, 50 ms",
                 "ringfence.read-lease = 499 ms | has to be 0, or from 500 ms to 60000 ms",
                 "ringfence.read-lease = 61 s | ringfence.read-lease is 61000 ms",
-                "ringfence.leader.batch-size = 2 MiB | ringfence.leader.batch-size (2097152 bytes)",
-                "ringfence.reply-size = 2 MiB | ringfence.reply-size (2097152 bytes)",
+                "ringfence.leader.batch-size = 3 MiB | ringfence.leader.batch-size (3145728 bytes)",
+                "ringfence.reply-size = 3 MiB | ringfence.reply-size (3145728 bytes)",
                 "ringfence.chunk-store.chunk-bytes = 2 MiB | chunk-bytes is 2097152, but must be",
                 "akka.actor.provider = cluster,"
                         + " akka.remote.artery.advanced.maximum-frame-size = 64 KiB, ringfence {"

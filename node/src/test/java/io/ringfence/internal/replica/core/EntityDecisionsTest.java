@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
@@ -53,10 +54,14 @@ class EntityDecisionsTest {
                 new EntityFiles(
                         new EntityDirectory(empty), Merges.Sizes.FORMAT, () -> 0, Runnable::run);
         var shared = Contexts.of(shop, new EntityStorage(files));
-        decider = new EventDecider<>(shop, 1_000, GroupMetrics.none().replica(), shared, 0);
+        decider = new EventDecider<>(shop, sizes(1_000), GroupMetrics.none().replica(), shared, 0);
         // Its only change was in a table that the replica does not have.
         withoutFile = files.empty().with("e/1", new byte[1]);
         withoutFile.release();
+    }
+
+    private static SizeLimits sizes(int bytes) {
+        return new SizeLimits(bytes, bytes, bytes, FORMAT);
     }
 
     private Payload encoded(Object request) {
@@ -118,7 +123,8 @@ class EntityDecisionsTest {
     void aDeletionThatWouldBeTooLargeLeavesOutItsFinalState() {
         EntityMap placed = after(shop.empty(), new Shop.Order.Place("1", "a".repeat(200), 1));
         var tight =
-                new EventDecider<>(shop, 200, GroupMetrics.none().replica(), Contexts.of(shop), 0);
+                new EventDecider<>(
+                        shop, sizes(200), GroupMetrics.none().replica(), Contexts.of(shop), 0);
         Entry close = Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Close("1"))));
 
         var decision = tight.decide(placed, close, 1);
@@ -132,7 +138,11 @@ class EntityDecisionsTest {
         var orders = new EventSourcedMachine<>(EntityMachine.of(List.of(new Shop.Order())));
         var earlier =
                 new EventDecider<>(
-                        orders, 1_000, GroupMetrics.none().replica(), Contexts.of(orders), 0);
+                        orders,
+                        sizes(1_000),
+                        GroupMetrics.none().replica(),
+                        Contexts.of(orders),
+                        0);
         Entry place =
                 Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Place("1", "tea", 1))));
         Payload sent = decider.decide(shop.empty(), place, 1).effects().sent().get(0).command();

@@ -77,7 +77,10 @@ class MachineTest {
     void anOversizedReplyIsNotARejectionBecauseTheCommandIsApplied() {
         assertThat(apply(entry(1, 1, "1234"))).isInstanceOf(Outcome.Unknown.class);
         assertThat(machine.queries().query(Payload.utf8("get"), ReadTime.ZERO))
-                .isEqualTo(failed("the answer of 4 bytes is larger than a reply may be, 3"));
+                .isEqualTo(
+                        failed(
+                                "the answer has 4 bytes, and the limit is 3 bytes"
+                                        + " (ringfence.reply-size)"));
     }
 
     @Test

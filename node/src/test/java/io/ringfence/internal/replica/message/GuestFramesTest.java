@@ -68,7 +68,8 @@ class GuestFramesTest {
         Settings settings = Settings.of(config);
         Payload command = bytes(settings.leader().commandBytesMax());
         Payload chunk = bytes(config.getBytes("ringfence.chunk-store.chunk-bytes"));
-        Payload reply = bytes(settings.replyBytesMax());
+        Payload reply = bytes(settings.sizes().stateReplyBytes());
+        Payload entry = bytes(settings.sizes().messageBytes());
         SnapshotId snapshot = new SnapshotId(EntryId.of(1, 1), new Digest("00".repeat(44)));
         List<Wire> largest =
                 List.of(
@@ -77,7 +78,7 @@ class GuestFramesTest {
                                 router.getRef(),
                                 new Operation.Command(command, session(1), Metadata.NONE)),
                         new RouterMessage.Settled(1, new Outcome.Done<>(reply, EntryId.of(1, 1))),
-                        new LeaderMessage.Answered(fetched(slice(command, 1, settings))),
+                        new LeaderMessage.Answered(fetched(slice(entry, 1, settings))),
                         new LeaderMessage.Answered(fetched(slice(bytes(1), 5_000, settings))),
                         new LeaderMessage.Answered(fetched(slice(bytes(400), 5_000, settings))),
                         new ReplicaMessage.DeliverChunk(

@@ -37,7 +37,9 @@ final class LeaderAppends {
     }
 
     private static boolean maySendMore(LeaderStep step, Progress p) {
-        if (p.inFlight().isEmpty() || isDistant(step, p)) return true;
+        if (p.inFlight().isEmpty()) return true;
+        if (fillsInbox(step, p)) return false;
+        if (isDistant(step, p)) return true;
         LeaderSettings settings = step.settings();
         Log log = step.replication().log();
         if (p.inFlight().size() >= settings.windowMax()) return false;
@@ -45,6 +47,14 @@ final class LeaderAppends {
         Index last = log.lastId().index();
         return last.minus(sent) >= settings.batchEntriesMax()
                 || log.totalBytes(last) - log.totalBytes(sent) >= settings.batchBytesMax();
+    }
+
+    /** One entry may be larger than a batch, and a replica holds only a window of batches. */
+    private static boolean fillsInbox(LeaderStep step, Progress p) {
+        Log log = step.replication().log();
+        Index first = p.inFlight().get(0).max(log.base().index());
+        long waitingBytes = log.totalBytes(Index.of(p.next().value() - 1)) - log.totalBytes(first);
+        return waitingBytes >= (long) step.settings().windowMax() * step.settings().batchBytesMax();
     }
 
     /**

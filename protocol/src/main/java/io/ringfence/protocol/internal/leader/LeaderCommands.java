@@ -55,7 +55,18 @@ final class LeaderCommands {
     }
 
     void onPropose(LeaderStep step, Propose m) {
-        submit(step, m.request(), m, m.payload().size());
+        int bytes = m.payload().size();
+        int bytesMax = step.settings().commandBytesMax();
+        // Such a command counts as one of the largest size, for which every buffer has room.
+        submit(step, m.request(), m, bytes > bytesMax && takesLarge(step, m) ? bytesMax : bytes);
+    }
+
+    /** A leader that does not serve cannot tell, so its rejection must not be final. */
+    private static boolean takesLarge(LeaderStep step, Propose m) {
+        return step.state().phase() != LeaderPhase.SERVING
+                || deciding(step.replication())
+                        .filter(state -> state.machine().takesLarge(m.payload()))
+                        .isPresent();
     }
 
     void onAcknowledge(LeaderStep step, Acknowledge m) {

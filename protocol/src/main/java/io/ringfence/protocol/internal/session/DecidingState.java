@@ -69,6 +69,16 @@ public record DecidingState<S>(
             return this;
         }
 
+        /** The decider for the entries that follow the activation of that data format. */
+        default Decider<S> inFormat(int format) {
+            return this;
+        }
+
+        /** Whether the command may exceed the size limit of commands. Never throws. */
+        default boolean takesLarge(Payload command) {
+            return false;
+        }
+
         /** Decides on a due timer. A rejection postpones the timer. The reply is dropped. */
         default EncodedDecision<S> onTimer(
                 S state, String key, EntryId id, long stampMillis, int version) {
@@ -545,7 +555,13 @@ public record DecidingState<S>(
             return with(machine.merged(state), sessions.purged(c.purgesUpTo()));
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
-            return new DecidingState<>(machine, state, sessions, c.format(), effects, stepsMillis);
+            return new DecidingState<>(
+                    machine.inFormat(c.format()),
+                    state,
+                    sessions,
+                    c.format(),
+                    effects,
+                    stepsMillis);
         }
         if (entry.content() instanceof Content.ClockStep c) {
             long sum = stepsMillis + c.millis();
