@@ -94,7 +94,8 @@ public final class EntityRun {
         return machine.codec().decodeReply(machine.codec().encodeReply(reply));
     }
 
-    @SuppressWarnings("unchecked") // the codec of the request's kind has read the reply
+    // The codec of the request's kind has read the reply.
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private static <R> R value(EntityReply reply) {
         return (R) ((EntityReply.Reply) reply).value();
     }
