@@ -32,6 +32,31 @@ import org.pcollections.PStack;
  * of a persistent collection go straight into it, without a second collection in between.
  */
 final class ContainerReader extends DelegatingDeserializer {
+    /** Takes over the reading of some containers. */
+    interface Observer {
+        /** For the container that starts at the parser's token; null to read it as usual. */
+        Sink at(JsonParser in);
+    }
+
+    /** Gets each key with its value; for a collection the keys are null. */
+    interface Sink extends BiConsumer<Object, Object> {
+        /** Whether it replaces reading into that container, which may be null. */
+        boolean canStandFor(Object empty);
+
+        /** The container that has been read. */
+        Object end(Object empty, Filler filler) throws IOException;
+    }
+
+    /** Adds elements to a mutable map or collection, and returns that. */
+    interface Source {
+        Object addTo(Object container) throws IOException;
+    }
+
+    /** Creates the container that reading those elements would give. */
+    interface Filler {
+        Object filled(Source elements) throws IOException;
+    }
+
     /** Jackson's readers that can read into a container which they are given. */
     private static final Set<Class<?>> FILLING =
             Set.of(
@@ -92,8 +117,8 @@ final class ContainerReader extends DelegatingDeserializer {
     @Override
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
         if (!filling) return super.deserialize(in, context);
-        LargeContainers checking = CallAttribute.of(context, LargeContainers.class);
-        LargeContainers.Comparison written = checking == null ? null : checking.at(in);
+        Observer observer = CallAttribute.of(context, Observer.class);
+        Sink written = observer == null ? null : observer.at(in);
         if (!in.hasToken(map ? JsonToken.START_ARRAY : JsonToken.START_OBJECT)) {
             return read(in, context, persistentEmpty, written);
         }
@@ -108,41 +133,37 @@ final class ContainerReader extends DelegatingDeserializer {
 
     /**
      * @param empty what to fill; null to leave the choice to Jackson
-     * @param written what the elements are compared with instead of being kept; may be null
+     * @param sink may be null
      */
-    private Object read(
-            JsonParser in,
-            DeserializationContext context,
-            Object empty,
-            LargeContainers.Comparison written)
+    private Object read(JsonParser in, DeserializationContext context, Object empty, Sink sink)
             throws IOException {
-        if (written != null
-                && written.canStandFor(empty == null ? getEmptyValue(context) : empty)) {
-            readInto(in, context, written);
-            return written.end();
+        Object target = sink != null && empty == null ? getEmptyValue(context) : empty;
+        if (sink != null && sink.canStandFor(target)) {
+            super.deserialize(in, context, mutable(sink));
+            return sink.end(target, elements -> filled(target, elements));
         }
         if (empty == null) return super.deserialize(in, context);
+        return filled(empty, container -> super.deserialize(in, context, container));
+    }
+
+    private Object filled(Object empty, Source elements) throws IOException {
         if (KotlinCollections.isDeclared(declared)) {
             Object builder = KotlinCollections.call(empty, "builder");
-            return KotlinCollections.call(super.deserialize(in, context, builder), "build");
+            return KotlinCollections.call(elements.addTo(builder), "build");
         }
         if (empty instanceof PStack) {
             // It grows at its front.
-            return ConsPStack.from((List<?>) super.deserialize(in, context, new ArrayList<>()));
+            return ConsPStack.from((List<?>) elements.addTo(new ArrayList<>()));
         }
-        if (!(empty instanceof PMap || empty instanceof PCollection)) {
-            return super.deserialize(in, context, empty);
-        }
+        if (!(empty instanceof PMap || empty instanceof PCollection)) return elements.addTo(empty);
         Growing growing = new Growing(empty);
-        readInto(in, context, growing);
+        elements.addTo(mutable(growing));
         return growing.container;
     }
 
-    /** The sink gets each key with its value; for a collection the keys are null. */
-    private void readInto(
-            JsonParser in, DeserializationContext context, BiConsumer<Object, Object> sink)
-            throws IOException {
-        super.deserialize(in, context, map ? new MapSink(sink) : new CollectionSink(sink));
+    /** A container that passes on what is added to it. */
+    private Object mutable(BiConsumer<Object, Object> sink) {
+        return map ? new MapSink(sink) : new CollectionSink(sink);
     }
 
     private static final class Growing implements BiConsumer<Object, Object> {

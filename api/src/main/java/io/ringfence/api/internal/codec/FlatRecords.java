@@ -2,9 +2,6 @@ package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Executable;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +36,7 @@ final class FlatRecords {
         List<Class<?>> types = withSubtypes(declared).distinct().toList();
         boolean unique =
                 types.stream().map(Class::getSimpleName).distinct().count() == types.size();
-        if (!unique || types.stream().anyMatch(FlatRecords::isAnnotated)) return NONE;
+        if (!unique || types.stream().flatMap(Annotations::of).findAny().isPresent()) return NONE;
         Map<Class<?>, FlatRecord> byClass = new HashMap<>();
         try {
             boolean named =
@@ -66,18 +63,6 @@ final class FlatRecords {
         Stream<Class<?>> permitted =
                 type.isSealed() ? Stream.of(type.getPermittedSubclasses()) : Stream.empty();
         return Stream.concat(Stream.of(type), permitted.flatMap(FlatRecords::withSubtypes));
-    }
-
-    private static boolean isAnnotated(Class<?> type) {
-        List<AnnotatedElement> parts = new ArrayList<>(List.of(type));
-        parts.addAll(List.of(type.getDeclaredFields()));
-        for (Executable[] some :
-                List.of(type.getDeclaredMethods(), type.getDeclaredConstructors())) {
-            parts.addAll(List.of(some));
-            for (Executable each : some) parts.addAll(List.of(each.getParameters()));
-        }
-        return parts.stream().anyMatch(part -> part.getDeclaredAnnotations().length > 0)
-                || Stream.of(type.getInterfaces()).anyMatch(FlatRecords::isAnnotated);
     }
 
     /** Null if Jackson has to write the value. */

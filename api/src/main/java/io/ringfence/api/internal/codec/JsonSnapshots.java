@@ -85,8 +85,9 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
             large = new LargeContainers(value, OutputStream.nullOutputStream());
             state.write(value, large, large);
         }
-        try (CallAttribute<LargeContainers> attribute = new CallAttribute<>(large)) {
-            ObjectReader comparing = state.reader().withAttribute(LargeContainers.class, attribute);
+        try (CallAttribute<ContainerReader.Observer> attribute = new CallAttribute<>(large)) {
+            ObjectReader comparing =
+                    state.reader().withAttribute(ContainerReader.Observer.class, attribute);
             large.requireSame(value, read(comparing, records));
         }
     }

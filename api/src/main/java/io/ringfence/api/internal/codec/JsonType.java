@@ -303,6 +303,23 @@ public final class JsonType<T> {
         }
     }
 
+    void write(T value, Shell shell) {
+        try {
+            writer().write(value, shell);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Reads back what has been written to the shell. */
+    T read(Shell shell) {
+        try (CallAttribute<ContainerReader.Observer> attribute = new CallAttribute<>(shell)) {
+            return read(
+                    reader().withAttribute(ContainerReader.Observer.class, attribute),
+                    shell.toByteArray());
+        }
+    }
+
     /** Writes a value, and throws {@link ReadBackFailure} unless it is read back the same. */
     byte[] writeChecked(T value) {
         return checked(value, write(value));

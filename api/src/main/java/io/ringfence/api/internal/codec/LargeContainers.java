@@ -2,17 +2,14 @@ package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.ValueText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * The large maps and collections of a state, by their places in its JSON. While a snapshot is
@@ -21,14 +18,14 @@ import java.util.function.BiConsumer;
  *
  * <p>For one use: first the state is written to this stream, and then the snapshot is read.
  */
-final class LargeContainers extends OutputStream implements ContainerWriter.Observer {
+final class LargeContainers extends OutputStream
+        implements ContainerWriter.Observer, ContainerReader.Observer {
     private static final int LARGE_BYTES = 64 * 1024;
 
     private final Object state;
     private final OutputStream out;
 
-    private final Map<String, Comparison> large = new HashMap<>();
-    private int depthMax = -1;
+    private final ByPath<Comparison> large = new ByPath<>();
     private long bytes;
 
     /**
@@ -47,8 +44,8 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
         if (difference.isPresent()) throw new IllegalArgumentException(difference.get());
     }
 
-    /** Receives the decoded elements of one container; for a collection the keys are null. */
-    final class Comparison implements BiConsumer<Object, Object> {
+    /** Receives the decoded elements of one container. */
+    private final class Comparison implements ContainerReader.Sink {
         private final Object container;
         private final Iterator<?> expected;
 
@@ -64,7 +61,8 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
         }
 
         /** Whether reading into that container would give one like the state's own. */
-        boolean canStandFor(Object empty) {
+        @Override
+        public boolean canStandFor(Object empty) {
             return empty != null && Difference.behaveAlike(container, empty);
         }
 
@@ -81,7 +79,8 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
         }
 
         /** The state's own container. */
-        Object end() {
+        @Override
+        public Object end(Object empty, ContainerReader.Filler filler) {
             if (expected.hasNext()) throw differs("fewer elements");
             return container;
         }
@@ -97,9 +96,7 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
         long from = bytes + json.getOutputBuffered();
         return () -> {
             if (bytes + json.getOutputBuffered() - from < LARGE_BYTES) return;
-            JsonStreamContext place = json.getOutputContext();
-            depthMax = Math.max(depthMax, place.getNestingDepth());
-            large.put(place.pathAsPointer().toString(), new Comparison(container, inOrder));
+            large.put(json, new Comparison(container, inOrder));
         };
     }
 
@@ -108,11 +105,9 @@ final class LargeContainers extends OutputStream implements ContainerWriter.Obse
         return value == state;
     }
 
-    /** The large container that starts at the parser's token; null for any other. */
-    Comparison at(JsonParser in) {
-        JsonStreamContext place = in.getParsingContext().getParent();
-        if (place == null || place.getNestingDepth() > depthMax) return null;
-        return large.remove(place.pathAsPointer().toString());
+    @Override
+    public ContainerReader.Sink at(JsonParser in) {
+        return large.take(in);
     }
 
     @Override

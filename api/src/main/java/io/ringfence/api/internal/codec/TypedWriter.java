@@ -53,6 +53,12 @@ final class TypedWriter {
         }
     }
 
+    void write(Object value, Shell shell) throws IOException {
+        try (CallAttribute<Shell> attribute = new CallAttribute<>(shell)) {
+            writer.withAttribute(Shell.class, attribute).writeValue(shell, root(value));
+        }
+    }
+
     private Object root(Object value) {
         if (!generic || value == null) return value;
         return new JsonSerializable.Base() {

@@ -76,7 +76,7 @@ final class ValueModule extends SimpleModule {
                 MapType type,
                 BeanDescription description,
                 JsonSerializer<?> found) {
-            return found instanceof MapSerializer ? new ContainerWriter(found, type, false) : found;
+            return found instanceof MapSerializer ? new ContainerWriter(found, type, null) : found;
         }
 
         @Override
@@ -88,7 +88,7 @@ final class ValueModule extends SimpleModule {
             boolean standard =
                     found instanceof AsArraySerializerBase
                             || found instanceof StaticListSerializerBase;
-            return standard ? new ContainerWriter(found, type, false) : found;
+            return standard ? new ContainerWriter(found, type, null) : found;
         }
     }
 

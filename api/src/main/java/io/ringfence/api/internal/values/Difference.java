@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * Finds where a value that was read back differs from the value that was written. Unlike {@code
@@ -29,6 +30,7 @@ public final class Difference {
     private static final int PATH_STEPS_MAX = 12;
 
     private final boolean ordered;
+    private BiPredicate<Object, Object> compared = (a, b) -> false;
 
     /** The path from the root to the difference, which is filled in once one is found. */
     private final Deque<String> path = new ArrayDeque<>(0);
@@ -55,6 +57,18 @@ public final class Difference {
     /** Throws {@link ReadBackFailure} with the difference, if there is one. */
     public static void require(Object written, Object read) {
         Optional<String> difference = between(written, read);
+        if (difference.isPresent()) throw new ReadBackFailure(difference.get(), null);
+    }
+
+    /**
+     * Like {@link #require(Object, Object)}.
+     *
+     * @param compared whether two maps or collections are known to be the same
+     */
+    public static void require(Object written, Object read, BiPredicate<Object, Object> compared) {
+        Difference comparison = new Difference(true);
+        comparison.compared = compared;
+        Optional<String> difference = comparison.describe(written, read);
         if (difference.isPresent()) throw new ReadBackFailure(difference.get(), null);
     }
 
@@ -92,8 +106,12 @@ public final class Difference {
 
     private boolean sameContent(Object a, Object b) {
         if (a instanceof Record && a.getClass() == b.getClass()) return sameObject(a, b);
-        if (a instanceof Map<?, ?> x && b instanceof Map<?, ?> y) return sameMap(x, y);
-        if (a instanceof Collection<?> x && b instanceof Collection<?> y) return sameElements(x, y);
+        if (a instanceof Map<?, ?> x && b instanceof Map<?, ?> y) {
+            return compared.test(a, b) || sameMap(x, y);
+        }
+        if (a instanceof Collection<?> x && b instanceof Collection<?> y) {
+            return compared.test(a, b) || sameElements(x, y);
+        }
         if (a instanceof Optional<?> x && b instanceof Optional<?> y) {
             return same(x.orElse(null), y.orElse(null));
         }
