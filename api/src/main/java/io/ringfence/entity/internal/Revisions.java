@@ -10,6 +10,7 @@ import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.JsonEvents;
 import io.ringfence.api.internal.codec.JsonType;
 import io.ringfence.api.internal.codec.KindTypes;
+import io.ringfence.api.internal.codec.KnownJson;
 import io.ringfence.api.internal.codec.LaterNames;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
@@ -159,6 +160,26 @@ public final class Revisions<S> {
 
     public S read(String id, RevisedJson state) {
         return migrated(id, state.revision(), decode(id, state));
+    }
+
+    /**
+     * What the group says about the JSON. A state that was decoded with another object is stale.
+     */
+    public Object defaults() {
+        return group.get();
+    }
+
+    /**
+     * Empty if the state can only be encoded as a whole.
+     *
+     * @param state just decoded from those bytes
+     */
+    @SuppressWarnings("unchecked") // the last revision has the kind's class
+    public Optional<KnownJson<S>> known(byte[] stored, S state) {
+        if (RevisedJson.of(stored).revision() != last() || !group.get().later().isEmpty())
+            return Optional.empty();
+        byte[] prefix = new RevisedJson(last(), Frames.NONE).stored();
+        return KnownJson.of((JsonType<S>) codecs(last()).stored().event(), prefix, stored, state);
     }
 
     S copy(String id, S state) {

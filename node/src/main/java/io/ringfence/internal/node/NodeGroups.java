@@ -51,6 +51,7 @@ import io.ringfence.internal.replica.core.Machine;
 import io.ringfence.internal.replica.core.Storage;
 import io.ringfence.internal.replica.core.StoredState;
 import io.ringfence.internal.replica.core.WaitingValues;
+import io.ringfence.internal.replica.entity.DecodedStates;
 import io.ringfence.internal.replica.entity.EntityMachine;
 import io.ringfence.internal.replica.entity.EntityStorage;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
@@ -128,6 +129,7 @@ public final class NodeGroups {
     private ObservationRegistry observations = ObservationRegistry.NOOP;
     private final HostedGroups hosted;
     private final MemoryBudget budget;
+    private final DecodedStates decoded;
     private final DataOwnership data;
     private final ChunkStores chunkStores;
     private final ActorRef<BalanceActor.Command> balance;
@@ -144,6 +146,8 @@ public final class NodeGroups {
         this.hosted = new HostedGroups(system);
         this.budget = new MemoryBudget(settings.budgetBytes(), hosted::count);
         Backlogs.of(system).limit(budget.bytes(MemoryBudget.Buffer.BACKLOG));
+        this.decoded = new DecodedStates(budget.totalBytes() / 16, budget.totalBytes());
+        NodeHeap.of(system).lendTo(decoded);
         this.data = new DataOwnership(system);
         this.chunkStores = ChunkStores.of(system.settings().config());
         this.balance = system.systemActorOf(BalanceActor.create(), "ringfence-balance", DISPATCHER);
@@ -288,7 +292,7 @@ public final class NodeGroups {
                                 system,
                                 (EventSourcedMachine<?, C, ?, R>)
                                         activated.withDefaults(
-                                                logging(Groups.machine(group), explained)),
+                                                onThisNode(Groups.machine(group), explained)),
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),
@@ -309,12 +313,13 @@ public final class NodeGroups {
     }
 
     @SuppressWarnings("unchecked") // an equal state machine has the same types
-    private static <S, C, R> StateMachine<S, C, R> logging(
+    private <S, C, R> StateMachine<S, C, R> onThisNode(
             StateMachine<S, C, R> machine, AtomicBoolean explained) {
         Optional<EntityMachine> entities = EntityMachine.in(machine);
         if (entities.isEmpty()) return machine;
         return (StateMachine<S, C, R>)
-                new EventSourcedMachine<>(entities.get().loggingAllEventsIf(explained::get));
+                new EventSourcedMachine<>(
+                        entities.get().loggingAllEventsIf(explained::get).decodingInto(decoded));
     }
 
     /** Partitions take no part in downing or in the balancing of other groups' leaders. */

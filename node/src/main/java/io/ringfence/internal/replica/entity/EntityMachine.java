@@ -46,6 +46,9 @@ import java.util.stream.Collectors;
  */
 public final class EntityMachine
         implements MachineOfKinds<EntityMap, Object, EntityEvent, EntityReply> {
+    /** For the decoded states outside a node. */
+    private static final long DECODED_BYTES = 16 << 20;
+
     private final Kinds kinds;
     private final BooleanSupplier logsAllEvents;
 
@@ -53,12 +56,15 @@ public final class EntityMachine
     private final Map<String, Integer> revisions;
 
     private final boolean expectsHistory;
+    private final DecodedStates decoded;
 
     private EntityMachine(
             Kinds kinds,
             BooleanSupplier logsAllEvents,
             Map<String, Integer> revisions,
-            boolean expectsHistory) {
+            boolean expectsHistory,
+            DecodedStates decoded) {
+        this.decoded = decoded;
         this.expectsHistory = expectsHistory;
         this.revisions = revisions;
         this.kinds = kinds;
@@ -71,7 +77,12 @@ public final class EntityMachine
     }
 
     public static EntityMachine of(Kinds kinds) {
-        return new EntityMachine(kinds, () -> true, Map.of(), false);
+        return new EntityMachine(
+                kinds,
+                () -> true,
+                Map.of(),
+                false,
+                new DecodedStates(DECODED_BYTES, DECODED_BYTES));
     }
 
     /** Empty unless the state machine is that of a group of entities. */
@@ -84,7 +95,7 @@ public final class EntityMachine
      * the inspector and by histories.
      */
     public EntityMachine loggingAllEventsIf(BooleanSupplier wanted) {
-        return new EntityMachine(kinds, wanted, revisions, expectsHistory);
+        return new EntityMachine(kinds, wanted, revisions, expectsHistory, decoded);
     }
 
     /**
@@ -92,7 +103,12 @@ public final class EntityMachine
      * because its tables are added only after the start.
      */
     public EntityMachine expectingHistory() {
-        return new EntityMachine(kinds, logsAllEvents, revisions, true);
+        return new EntityMachine(kinds, logsAllEvents, revisions, true, decoded);
+    }
+
+    /** An equal state machine that keeps its decoded states there. */
+    public EntityMachine decodingInto(DecodedStates cache) {
+        return new EntityMachine(kinds, logsAllEvents, revisions, expectsHistory, cache);
     }
 
     public boolean expectsHistory() {
@@ -119,11 +135,17 @@ public final class EntityMachine
         if (command instanceof Awaited awaited) return decideAwaited(entities, context, awaited);
         if (command instanceof Repair repair) return decideRepair(entities, repair);
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
-        return loaded(kind, kind.idOf(command), entities).decide(context, command);
+        try (var entity = loaded(kind, kind.idOf(command), entities, true)) {
+            return entity.decide(context, command);
+        }
     }
 
-    private LoadedEntity<?, ?, ?, ?> loaded(Kind<?, ?, ?, ?> kind, String id, EntityMap entities) {
-        return new LoadedEntity<>(kind, id, entities, logsAllEvents.getAsBoolean(), revision(kind));
+    private <S> LoadedEntity<S, ?, ?, ?> loaded(
+            Kind<S, ?, ?, ?> kind, String id, EntityMap entities, boolean deciding) {
+        EntityWrite write = new EntityWrite(entities, id);
+        boolean logged = logsAllEvents.getAsBoolean();
+        DecodedState<S> state = decoded.open(kind, id, write.stored().state(), deciding);
+        return new LoadedEntity<>(kind, write, state, logged, revision(kind));
     }
 
     private int revision(Kind<?, ?, ?, ?> kind) {
@@ -155,7 +177,9 @@ public final class EntityMachine
     public Decision<EntityEvent, EntityReply> onTimer(
             EntityMap entities, Context context, String timer) {
         String id = EntityIds.ownerOf(timer);
-        return loaded(kinds.ofId(id), id, entities).onTimer(context, EntityIds.nameOf(timer));
+        try (var entity = loaded(kinds.ofId(id), id, entities, true)) {
+            return entity.onTimer(context, EntityIds.nameOf(timer));
+        }
     }
 
     @Override
@@ -168,10 +192,11 @@ public final class EntityMachine
         if (query instanceof EntityQuery.Read read) return read(entities, read.id());
         Object own = query instanceof IfExists asked ? asked.query() : query;
         Kind<?, ?, ?, ?> kind = kinds.taking(own);
-        LoadedEntity<?, ?, ?, ?> entity = loaded(kind, kind.idOf(own), entities);
-        return query instanceof IfExists
-                ? entity.queryIfExists(context, own)
-                : entity.query(context, own);
+        try (var entity = loaded(kind, kind.idOf(own), entities, false)) {
+            return query instanceof IfExists
+                    ? entity.queryIfExists(context, own)
+                    : entity.query(context, own);
+        }
     }
 
     private EntityReply.State read(EntityMap entities, String id) {
@@ -343,14 +368,15 @@ public final class EntityMachine
 
     @Override
     public EntityMachine with(Supplier<MissingFields> stored) {
-        return new EntityMachine(kinds.with(stored), logsAllEvents, revisions, expectsHistory);
+        return new EntityMachine(
+                kinds.with(stored), logsAllEvents, revisions, expectsHistory, decoded);
     }
 
     @Override
     public EntityMachine readBy(List<TypeShape> readers) {
         Map<String, Integer> known = new HashMap<>();
         kinds.all().forEach(kind -> known.put(kind.name(), kind.states().lastOf(readers)));
-        return new EntityMachine(kinds, logsAllEvents, known, expectsHistory);
+        return new EntityMachine(kinds, logsAllEvents, known, expectsHistory, decoded);
     }
 
     private List<Entity<?, ?, ?, ?>> entities() {

@@ -11,7 +11,6 @@ import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.EntityEvent.Write;
-import io.ringfence.internal.replica.entity.store.EntityMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,11 +19,13 @@ import java.util.Optional;
  * One entity during one query, or one decision, which it translates into a decision of the whole
  * partition.
  */
-final class LoadedEntity<S, C, E, R> {
+final class LoadedEntity<S, C, E, R> implements AutoCloseable {
     private final Kind<S, C, E, R> kind;
     private final String id;
     private final EntityWrite write;
     private final boolean logsAllEvents;
+
+    private final DecodedState<S> decoded;
 
     /** The stored state, and then the state after the decision's events. */
     private S state;
@@ -34,16 +35,17 @@ final class LoadedEntity<S, C, E, R> {
 
     LoadedEntity(
             Kind<S, C, E, R> kind,
-            String id,
-            EntityMap entities,
+            EntityWrite write,
+            DecodedState<S> decoded,
             boolean logsAllEvents,
             int revision) {
         this.revision = revision;
         this.logsAllEvents = logsAllEvents;
         this.kind = kind;
-        this.id = id;
-        this.write = new EntityWrite(entities, id);
-        this.state = kind.state(id, write.stored().state());
+        this.id = write.id();
+        this.write = write;
+        this.decoded = decoded;
+        this.state = decoded.value();
     }
 
     Decision<EntityEvent, EntityReply> decide(Context context, Object command) {
@@ -100,7 +102,9 @@ final class LoadedEntity<S, C, E, R> {
                         "a decision that deletes its entity cannot schedule a timer");
             }
             write.cancelAll();
-            return events(decision, Write.DELETE);
+            List<EntityEvent> events = events(decision, Write.DELETE);
+            decoded.forget();
+            return events;
         }
         own.timers()
                 .forEach(
@@ -136,7 +140,8 @@ final class LoadedEntity<S, C, E, R> {
             if (logged) last = event.json();
         }
         byte[] replaced = result == Write.DELETE ? Frames.NONE : write.stored().state();
-        events.add(write.event(last, result, kind.states().write(id, after, revision, replaced)));
+        DecodedState.Encoded encoded = decoded.write(after, revision, replaced);
+        events.add(write.event(last, result, encoded.bytes(), encoded.copies()));
         state = after;
         return events;
     }
@@ -149,5 +154,10 @@ final class LoadedEntity<S, C, E, R> {
         return write.changesTimers()
                 ? List.of(write.event(Frames.NONE, Write.TIMERS, unchanged))
                 : List.of();
+    }
+
+    @Override
+    public void close() {
+        decoded.close();
     }
 }

@@ -39,6 +39,13 @@ record HeapMarks(long maxBytes, long fullBytes) {
         };
     }
 
+    /**
+     * Up to this size the heap lends its room. Growth until the next measurement causes no warning.
+     */
+    long lendingBytes() {
+        return (isOn() ? bytes(HeapLevel.WARNING) : maxBytes / 2) - stepBytes();
+    }
+
     /** The mark of the next level. */
     long nextBytes(HeapLevel level) {
         if (!isOn() || level == HeapLevel.CRITICAL) return Long.MAX_VALUE;

@@ -9,6 +9,7 @@ import io.ringfence.internal.replica.config.Settings;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.message.HeapLevel;
 import io.ringfence.protocol.internal.message.HeapReading;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -27,6 +28,17 @@ public final class NodeHeap implements Extension {
 
     /** A snapshot may end between a collection and its report, so a loan counts for this long. */
     private static final long LOAN_MILLIS = 5_000;
+
+    /** A cache that grows beyond its share while the heap has room below its first mark. */
+    public interface Borrower {
+        long borrowedBytes();
+
+        /** It may grow by that much. */
+        void lend(long spareBytes);
+
+        /** It has to shrink to its share at once. */
+        void giveBack();
+    }
 
     private record Loan(long bytes, long atMillis) {}
 
@@ -47,6 +59,7 @@ public final class NodeHeap implements Extension {
 
     private volatile long slackBytes;
     private volatile HeapReading reading;
+    private final List<Borrower> borrowers = new ArrayList<>();
     private Future<?> timer;
     private long timerAtMillis = HeapMeasure.NEVER;
     private boolean collecting;
@@ -98,6 +111,23 @@ public final class NodeHeap implements Extension {
     /** Each replica reports what all logs would have borrowed if they were like its own. */
     public void borrowed(long bytes) {
         if (bytes > 0 && bytes >= borrowedBytes(0)) loan = new Loan(bytes, nowMillis());
+    }
+
+    public synchronized void lendTo(Borrower cache) {
+        borrowers.add(cache);
+        lend(heap.leftBytes());
+    }
+
+    /** Garbage may hide room, so a cache that finds none only stops growing. */
+    private void lend(long usedBytes) {
+        if (level() != HeapLevel.ROOM) return;
+        long spareBytes = Math.max(0, marks.lendingBytes() - usedBytes);
+        borrowers.forEach(each -> each.lend(spareBytes / borrowers.size()));
+    }
+
+    private long allLoansBytes(long pauseMillis) {
+        return borrowedBytes(pauseMillis)
+                + borrowers.stream().mapToLong(Borrower::borrowedBytes).sum();
     }
 
     private long borrowedBytes(long pauseMillis) {
@@ -166,14 +196,16 @@ public final class NodeHeap implements Extension {
     private synchronized void onCollected(Heap.Collected collected) {
         if (stopped) return;
         if (acceptedBytes.getAndSet(0) > 0) measure.accepted(0, nowMillis());
-        measure.borrowed(borrowedBytes(0));
+        measure.borrowed(allLoansBytes(0));
         if (collected.complete()) measure.collectedFully(collected.leftBytes(), nowMillis());
         else measure.collectedPartly(collected.leftBytes(), nowMillis());
         publish();
+        lend(collected.leftBytes());
     }
 
     private void publish() {
         reading = measure.reading();
+        if (level() != HeapLevel.ROOM) borrowers.forEach(Borrower::giveBack);
         if (!measure.isPassing() || log.hasWarned()) log.measured(reading, nowMillis());
         slackBytes = stopped ? Long.MAX_VALUE : measure.slackBytes();
         long dueAtMillis = measure.dueAtMillis();
@@ -213,7 +245,7 @@ public final class NodeHeap implements Extension {
         boolean skipped = !result.complete() && heap.isSupported() && !heap.ignoresRequests();
         if (!skipped || !measure.skipped(nowMillis())) {
             warnIfUnmeasured(!result.complete());
-            measure.borrowed(borrowedBytes(tookMillis));
+            measure.borrowed(allLoansBytes(tookMillis));
             measure.requested(before, result, tookMillis, nowMillis());
         }
         publish();
