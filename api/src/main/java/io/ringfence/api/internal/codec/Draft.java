@@ -115,7 +115,7 @@ final class Draft implements ContainerReader.Sink {
     private Span.Placed take(List<Span.Placed> bases, Predicate<Span> wanted) {
         for (int i = 0; i < bases.size(); i++) {
             Span each = bases.get(i).span();
-            if (wanted.test(each) && each.place().equals(place)) return bases.remove(i);
+            if (each.place().equals(place) && wanted.test(each)) return bases.remove(i);
         }
         return null;
     }

@@ -4,6 +4,7 @@ import static io.ringfence.api.internal.codec.Samples.text;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.ringfence.api.HashTrieMap;
 import io.ringfence.api.internal.codec.Samples.Booking;
 import io.ringfence.api.internal.codec.Samples.Cancellation;
 import io.ringfence.api.internal.codec.Samples.Circle;
@@ -19,6 +20,7 @@ import io.ringfence.api.internal.codec.Samples.Right;
 import io.ringfence.api.internal.codec.Samples.Seat;
 import io.ringfence.api.internal.codec.Samples.Shape;
 import io.ringfence.api.internal.codec.Samples.Square;
+import io.ringfence.api.internal.values.Order;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -62,6 +64,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pcollections.AmortizedPQueue;
@@ -89,13 +92,39 @@ final class RandomTypes {
 
     /**
      * @param supported whether every value has to be read back; others may be rejected
+     * @param change derives a value that shares most of the given one, or changes that in place
      */
-    record Drawn(JavaType type, Supplier<Object> values, boolean supported) {}
+    record Drawn(
+            JavaType type,
+            Supplier<Object> values,
+            boolean supported,
+            UnaryOperator<Object> change) {
+        Drawn(JavaType type, Supplier<Object> values, boolean supported) {
+            this(type, values, supported, old -> values.get());
+        }
+
+        Drawn changing(UnaryOperator<Object> how) {
+            return new Drawn(
+                    type, values, supported, old -> old == null ? values.get() : how.apply(old));
+        }
+    }
 
     private final Random random;
+    private final int elementsMax;
 
     RandomTypes(long seed) {
+        this(seed, 4);
+    }
+
+    /** With up to that many elements in each container. */
+    RandomTypes(long seed, int elementsMax) {
+        this.elementsMax = elementsMax;
         random = new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    /** The same seed repeats the values and changes that follow. */
+    void reseed(long seed) {
+        random.setSeed(new SplittableRandom(seed).nextLong());
     }
 
     /** A record, as commands, events and states are. */
@@ -198,7 +227,8 @@ final class RandomTypes {
     }
 
     private String text() {
-        if (random.nextInt(60) == 0) return "k".repeat(50_001);
+        if (random.nextInt(60) == 0) return "k".repeat(elementsMax > 4 ? 300 : 50_001);
+        if (elementsMax > 4 && random.nextBoolean()) return "],\"ü}" + random.nextLong();
         return pick(
                 List.of(
                         "",
@@ -231,7 +261,14 @@ final class RandomTypes {
     }
 
     private Drawn pair(Drawn a, Drawn b) {
-        return generic(Pair.class, () -> new Pair<>(orNull(a), orNull(b)), a, b);
+        return generic(Pair.class, () -> new Pair<>(orNull(a), orNull(b)), a, b)
+                .changing(
+                        old -> {
+                            Pair<?, ?> pair = (Pair<?, ?>) old;
+                            return random.nextBoolean()
+                                    ? new Pair<>(a.change().apply(pair.first()), pair.second())
+                                    : new Pair<>(pair.first(), b.change().apply(pair.second()));
+                        });
     }
 
     private Object orNull(Drawn drawn) {
@@ -242,13 +279,22 @@ final class RandomTypes {
     private Drawn either(Drawn a, Drawn b) {
         Supplier<Object> values =
                 () -> random.nextBoolean() ? new Left<>(orNull(a)) : new Right<>(orNull(b));
-        return generic(Either.class, values, a, b);
+        return generic(Either.class, values, a, b)
+                .changing(
+                        old ->
+                                old instanceof Left<?, ?> left
+                                        ? new Left<>(a.change().apply(left.value()))
+                                        : values.get());
     }
 
     private Drawn optional(Drawn content) {
         Drawn drawn = generic(Optional.class, () -> Optional.ofNullable(orNull(content)), content);
         boolean nested = content.type().hasRawClass(Optional.class);
-        return new Drawn(drawn.type(), drawn.values(), drawn.supported() && !nested);
+        return new Drawn(drawn.type(), drawn.values(), drawn.supported() && !nested)
+                .changing(
+                        old ->
+                                Optional.of(
+                                        content.change().apply(((Optional<?>) old).orElse(null))));
     }
 
     private record Kind<T>(Class<?> declared, Function<T, Object> make) {}
@@ -266,8 +312,52 @@ final class RandomTypes {
                         new Kind<>(PSequence.class, ConsPStack::from),
                         new Kind<>(PStack.class, ConsPStack::from),
                         new Kind<>(PQueue.class, all -> AmortizedPQueue.empty().plusAll(all)));
+        return collection(kinds, element);
+    }
+
+    private Drawn collection(List<Kind<List<Object>>> kinds, Drawn element) {
         Kind<List<Object>> kind = pick(kinds);
-        return generic(kind.declared(), () -> kind.make().apply(some(element)), element);
+        UnaryOperator<Object> change =
+                old -> {
+                    @SuppressWarnings("unchecked") // of that element type
+                    Collection<Object> own = (Collection<Object>) old;
+                    List<Object> elements = new ArrayList<>(own);
+                    if (!Order.isDefined(own)) elements.sort(Comparator.comparing(String::valueOf));
+                    // An element of a set must not be changed in place.
+                    edit(
+                            elements,
+                            element.values(),
+                            own instanceof List ? element.change() : any -> element.values().get());
+                    if (!(own instanceof ArrayList || own instanceof HashSet)
+                            || random.nextInt(4) > 0) {
+                        return like(kind, kinds).make().apply(elements);
+                    }
+                    own.clear();
+                    own.addAll(elements);
+                    return own;
+                };
+        return generic(kind.declared(), () -> kind.make().apply(some(element)), element)
+                .changing(change);
+    }
+
+    private <T> Kind<T> like(Kind<T> kind, List<Kind<T>> kinds) {
+        if (random.nextInt(8) > 0) return kind;
+        return pick(kinds.stream().filter(each -> each.declared() == kind.declared()).toList());
+    }
+
+    /** At the front, in the middle or at the end. */
+    private <T> void edit(List<T> all, Supplier<T> added, UnaryOperator<T> changed) {
+        do {
+            int at = pick(List.of(0, random.nextInt(all.size() + 1), all.size()));
+            int existing = Math.min(at, all.size() - 1);
+            switch (all.isEmpty() ? 0 : random.nextInt(12)) {
+                case 0, 1, 2 -> all.add(at, added.get());
+                case 3, 4 -> all.remove(existing);
+                case 5 -> all.add(at, pick(all));
+                case 6 -> Collections.shuffle(all, random);
+                default -> all.set(existing, changed.apply(all.get(existing)));
+            }
+        } while (random.nextInt(3) == 0);
     }
 
     private Drawn set(Drawn element) {
@@ -295,8 +385,7 @@ final class RandomTypes {
             kinds.add(
                     new Kind<>(PSet.class, all -> TreePSet.from(Collections.reverseOrder(), all)));
         }
-        Kind<List<Object>> kind = pick(kinds);
-        return generic(kind.declared(), () -> kind.make().apply(some(element)), element);
+        return collection(kinds, element);
     }
 
     private Drawn map(Drawn key, Drawn value) {
@@ -304,6 +393,8 @@ final class RandomTypes {
         kinds.add(new Kind<>(Map.class, Map::copyOf));
         kinds.add(new Kind<>(Map.class, Collections::unmodifiableMap));
         kinds.add(new Kind<>(Map.class, HashTreePMap::from));
+        kinds.add(new Kind<>(Map.class, HashMap::new));
+        kinds.add(new Kind<>(HashTrieMap.class, HashTrieMap::from));
         kinds.add(new Kind<>(HashMap.class, HashMap::new));
         kinds.add(new Kind<>(LinkedHashMap.class, LinkedHashMap::new));
         kinds.add(new Kind<>(ConcurrentMap.class, ConcurrentHashMap::new));
@@ -326,11 +417,32 @@ final class RandomTypes {
                     some(key).forEach(each -> entries.put(each, value.values().get()));
                     return kind.make().apply(entries);
                 };
-        return generic(kind.declared(), values, key, value);
+        UnaryOperator<Object> change =
+                old -> {
+                    @SuppressWarnings("unchecked") // of those types
+                    Map<Object, Object> own = (Map<Object, Object>) old;
+                    List<Map.Entry<Object, Object>> entries = new ArrayList<>();
+                    own.forEach((k, v) -> entries.add(Map.entry(k, v)));
+                    if (!Order.isDefined(own)) {
+                        entries.sort(Comparator.comparing(each -> each.getKey().toString()));
+                    }
+                    edit(
+                            entries,
+                            () -> Map.entry(key.values().get(), value.values().get()),
+                            each ->
+                                    Map.entry(
+                                            each.getKey(), value.change().apply(each.getValue())));
+                    boolean inPlace = own instanceof HashMap && random.nextInt(4) == 0;
+                    Map<Object, Object> edited = inPlace ? own : new LinkedHashMap<>();
+                    edited.clear();
+                    entries.forEach(each -> edited.put(each.getKey(), each.getValue()));
+                    return inPlace ? own : like(kind, kinds).make().apply(edited);
+                };
+        return generic(kind.declared(), values, key, value).changing(change);
     }
 
     private List<Object> some(Drawn element) {
-        return Stream.generate(element.values()).limit(random.nextInt(5)).toList();
+        return Stream.generate(element.values()).limit(random.nextInt(elementsMax + 1)).toList();
     }
 
     private Drawn of(Class<?> type, List<?> values) {
