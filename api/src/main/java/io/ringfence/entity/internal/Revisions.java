@@ -176,8 +176,9 @@ public final class Revisions<S> {
      */
     @SuppressWarnings("unchecked") // the last revision has the kind's class
     public Optional<KnownJson<S>> known(byte[] stored, S state) {
-        if (RevisedJson.of(stored).revision() != last() || !group.get().later().isEmpty())
+        if (RevisedJson.of(stored).revision() != last() || !group.get().later().isEmpty()) {
             return Optional.empty();
+        }
         byte[] prefix = new RevisedJson(last(), Frames.NONE).stored();
         return KnownJson.of((JsonType<S>) codecs(last()).stored().event(), prefix, stored, state);
     }

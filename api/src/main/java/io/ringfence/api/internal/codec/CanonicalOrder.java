@@ -155,8 +155,9 @@ final class CanonicalOrder {
 
         Entries(Object[] items, int[] positions) {
             entries = new ArrayList<>(positions.length);
-            for (int i : positions)
+            for (int i : positions) {
                 entries.add(new SimpleImmutableEntry<>(items[2 * i], items[2 * i + 1]));
+            }
         }
 
         @Override

@@ -134,9 +134,9 @@ final class Draft implements ContainerReader.Sink {
         for (int i = 0; i < found.length; i++) {
             if (found[i] < 0) continue;
             Witness witness = old.witnesses() == null ? null : old.witnesses()[found[i]];
-            if (witness != null && (kept.get(found[i]) || !Witness.isIntact(witness)))
+            if (witness != null && (kept.get(found[i]) || !Witness.isIntact(witness))) {
                 found[i] = -1;
-            else kept.set(found[i]);
+            } else kept.set(found[i]);
         }
         if (old.nested() == null) return found;
         for (int i = kept.nextClearBit(0); i < old.size(); i = kept.nextClearBit(i + 1)) {
