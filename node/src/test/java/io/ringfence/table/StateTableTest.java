@@ -19,12 +19,21 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
+import io.ringfence.entities.Ledger;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.EntityQuery;
+import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.internal.replica.context.GroupContext;
+import io.ringfence.internal.replica.entity.EntityEvent;
+import io.ringfence.internal.replica.entity.EntityStorage;
 import io.ringfence.internal.replica.table.SqlText;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.internal.log.Content;
+import io.ringfence.protocol.internal.log.Log;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +61,11 @@ import org.junit.jupiter.api.io.TempDir;
 class StateTableTest {
     private static final Group<?, ?, ?> SHOP =
             Group.of("shop", new Page(), new Shop.Stock()).withPartitions(2).withVoters("r1");
+
+    /** Has no history, so its leader logs splices. */
+    private static final Group<?, ?, ?> BOOKS =
+            Group.of("books", new Ledger.First()).withPartitions(1).withVoters("r1");
+
     private static final Duration YEAR = Duration.ofDays(365);
 
     /** The constructor of a state refuses this text, as that of a stricter release might. */
@@ -134,6 +149,7 @@ class StateTableTest {
                                 root.resolve("r1"),
                                 ConfigFactory.parseString("ringfence.snapshots.tail-size = 4 KiB")
                                         .withFallback(TestSettings.PARTITIONS))
+                        .withGroup(BOOKS)
                         .withTable(SHOP, all)
                         .start();
         shop = host.partitioned(SHOP);
@@ -198,10 +214,14 @@ class StateTableTest {
                         .toList();
         writes.forEach(TestMember::done);
         awaitCaughtUp("pages");
-        List<Outcome<EntryId>> markers = shop.snapshot(TIMEOUT).toCompletableFuture().join();
+        awaitSnapshot(shop);
+    }
+
+    private static void awaitSnapshot(HostedPartitions<?, ?> group) {
+        List<Outcome<EntryId>> markers = group.snapshot(TIMEOUT).toCompletableFuture().join();
         for (int p = 0; p < markers.size(); p++) {
             var replica =
-                    Internals.of(shop)
+                    Internals.of(group)
                             .current()
                             .orElseThrow()
                             .running(p)
@@ -315,6 +335,67 @@ class StateTableTest {
         String marks = "SELECT DISTINCT metadata->>'partition' FROM gaps_history WHERE key IS NULL";
         assertThat(model.strings(marks + " AND metadata->>'since' IS NOT NULL"))
                 .containsExactlyInAnyOrder("0", "1");
+    }
+
+    @Test
+    void aTableAndAWatchFollowSplicesAcrossASnapshotUntilAHistoryNeedsWholeStates()
+            throws Exception {
+        @SuppressWarnings("unchecked") // those of every group of entities
+        var books = (HostedPartitions<Object, EntityReply>) host.partitioned(BOOKS);
+        var ledgers = host.entities(Ledger.First.class);
+        done(ledgers.state("l", TIMEOUT));
+        GroupContext replica =
+                Internals.of(books).current().orElseThrow().running(0).orElseThrow().shared();
+        ((EntityStorage) replica.storage()).files().limitHeap(0);
+        var table = StateTable.of("ledgers", Ledger.First.class, model.source());
+        added.add(books.addTable(table));
+        List<Ledger.Lines> states = new ArrayList<>(List.of(new Ledger.First().empty()));
+        Supplier<EntryId> edit =
+                () -> {
+                    long seed = states.size();
+                    states.add(states.get(states.size() - 1).changed(seed));
+                    var change = new Ledger.Edit("l", Ledger.Action.CHANGE, seed);
+                    var outcome = ledgers.submit(change, TIMEOUT).toCompletableFuture().join();
+                    return ((Outcome.Done<Void>) outcome).at();
+                };
+        String sum = "SELECT state->>'sum' FROM ledgers";
+
+        EntryId first = edit.get();
+        edit.get();
+        EntryId spliced = edit.get();
+        assertThat(table.await("l", spliced, TIMEOUT)).isTrue();
+        assertThat(writeAt(replica, spliced)).isEqualTo(EntityEvent.Write.SPLICE);
+        assertThat(model.strings(sum)).containsExactly(String.valueOf(states.get(3).sum()));
+
+        // After an outage the table needs a state that the snapshot has replaced.
+        model.execute("ALTER TABLE ledgers RENAME state TO away");
+        for (int i = 0; i < 5; i++) edit.get();
+        EntryId last = edit.get();
+        awaitSnapshot(books);
+        model.execute("ALTER TABLE ledgers RENAME away TO state");
+        assertThat(table.await("l", last, TIMEOUT)).isTrue();
+        assertThat(model.strings(sum)).containsExactly(String.valueOf(states.get(9).sum()));
+
+        var partition = books.forKey("ledger/l", TIMEOUT).toCompletableFuture().join();
+        Object follow = EntityQuery.Follow.of(List.of("ledger/l"));
+        Kind<Ledger.Lines, ?, ?, ?> kind = Kind.of(new Ledger.First());
+        assertThat(done(partition.changes(follow, first.index(), TIMEOUT)).changes())
+                .extracting(each -> kind.received((EntityReply.State) each.what()))
+                .isEqualTo(states.subList(1, 10));
+
+        added.add(
+                books.addTable(
+                        StateTable.of("audited", Ledger.First.class, model.source())
+                                .withHistory(YEAR)));
+        edit.get();
+        assertThat(writeAt(replica, edit.get())).isEqualTo(EntityEvent.Write.PUT);
+    }
+
+    private static EntityEvent.Write writeAt(GroupContext replica, EntryId at) {
+        Supplier<Log> log = () -> replica.published().replica().orElseThrow().state().log();
+        await(() -> assertThat(log.get().holds(at)).isTrue());
+        var decided = (Content.Decided) log.get().slice(at.index(), 1, 1 << 20).get(0).content();
+        return EntityEvent.CODEC.decode(decided.events().get(0).toByteArray()).write();
     }
 
     @Test

@@ -285,7 +285,7 @@ public final class NodeGroups {
                 EntityMachine.in(Groups.machine(group))
                         .filter(EntityMachine::expectsHistory)
                         .isPresent();
-        AtomicBoolean explained = new AtomicBoolean(history || settings.groups().inspector());
+        AtomicBoolean explained = new AtomicBoolean(history);
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(
@@ -317,9 +317,12 @@ public final class NodeGroups {
             StateMachine<S, C, R> machine, AtomicBoolean explained) {
         Optional<EntityMachine> entities = EntityMachine.in(machine);
         if (entities.isEmpty()) return machine;
+        boolean inspector = settings.groups().inspector();
         return (StateMachine<S, C, R>)
                 new EventSourcedMachine<>(
-                        entities.get().loggingAllEventsIf(explained::get).decodingInto(decoded));
+                        entities.get()
+                                .loggingAllEventsIf(() -> inspector || explained.get())
+                                .decodingInto(decoded));
     }
 
     /** Partitions take no part in downing or in the balancing of other groups' leaders. */

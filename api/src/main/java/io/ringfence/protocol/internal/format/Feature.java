@@ -9,7 +9,9 @@ public enum Feature {
     /** An entry counts as large as the heap that its changes take, if that is more (ADR 0063). */
     CHANGE_BYTES(6),
     /** A reply and an entity have limits of their own, beside that of a command (ADR 0074). */
-    LARGE_DECISIONS(6);
+    LARGE_DECISIONS(6),
+    /** A write of a large entity logs only what differs from its previous state (ADR 0074). */
+    SPLICES(6);
 
     /** The oldest data format that a group runs in. An older log is replayed, and converted. */
     public static final int OLDEST_FORMAT = 5;

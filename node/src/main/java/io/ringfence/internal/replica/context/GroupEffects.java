@@ -95,7 +95,10 @@ public final class GroupEffects {
         explained = explaining;
     }
 
-    /** Makes this node's leaders log all events and the types of commands, for a history. */
+    /**
+     * Makes this node's leaders log all events, the types of commands and whole states, for a
+     * history.
+     */
     public void explainDecisions() {
         explained.set(true);
     }

@@ -3,15 +3,20 @@ package io.ringfence.internal.replica.core;
 import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The most recent changes on one replica, up to a size limit. One thread writes. Readers on other
@@ -32,6 +37,8 @@ public final class ChangeHistory<R> {
      * @param next the index at which to continue
      */
     record Section<R>(Index first, List<KeptChange<R>> changes, Index next) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeHistory.class);
 
     private final int changeBytesMax;
     private final LongSupplier bytesMax;
@@ -95,27 +102,105 @@ public final class ChangeHistory<R> {
     void add(EntryId at, Supplier<Optional<R>> change, Consumer<Throwable> failed) {
         try {
             Optional<R> what = change.get();
-            if (what.isPresent()) add(at, what.get());
+            if (what.isPresent()) add(at, what.get(), null);
         } catch (Throwable e) {
-            failed.accept(e);
-            synchronized (this) {
-                forgetUpTo(at.index());
-            }
+            fail(at, e, failed);
         }
     }
 
-    private void add(EntryId at, R change) {
+    /** Like {@link #add}. Until it is computed, the change counts only with what it keeps. */
+    void addDeferred(EntryId at, DeferredChange<R> change, Consumer<Throwable> failed) {
+        try {
+            add(at, change.head(), change);
+        } catch (Throwable e) {
+            fail(at, e, failed);
+        }
+    }
+
+    private void fail(EntryId at, Throwable cause, Consumer<Throwable> failed) {
+        failed.accept(cause);
+        synchronized (this) {
+            forgetUpTo(at.index());
+        }
+    }
+
+    private void add(EntryId at, R change, DeferredChange<R> deferred) {
         byte[] encoded = codec.encodeReply(change);
-        int size = encoded.length;
+        int size = encoded.length + (deferred == null ? 0 : deferred.deferredBytes());
         if (size > changeBytesMax) {
             throw new IllegalArgumentException(
                     "a change of " + size + " bytes is larger than one may be, " + changeBytesMax);
         }
         synchronized (this) {
-            kept.add(at, encoded);
-            bytes += size + OVERHEAD_BYTES;
+            kept.add(at, encoded, deferred);
+            bytes += kept.bytes(kept.size() - 1) + OVERHEAD_BYTES;
             trim();
         }
+    }
+
+    /**
+     * The whole of a deferred change. Empty if that needs the disk: the reader is called once the
+     * history has the whole change instead, or has dropped it. Thread-safe.
+     */
+    Optional<R> whole(KeptChange<R> change) {
+        DeferredChange<R> deferred = change.deferred();
+        try {
+            if (deferred.isInMemory()) return Optional.of(deferred.whole());
+        } catch (StateUnavailable e) {
+            LOG.debug("a snapshot may have completed the change at {} meanwhile", change.at(), e);
+        }
+        if (change.startLoading()) {
+            deferred.threads()
+                    .execute(
+                            () -> {
+                                complete(change);
+                                reader.run();
+                            });
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Computes the deferred changes up to that entry, before its snapshot replaces the files that
+     * they need. It starts with the newest, and the limit drops the rest. Thread-safe, and blocks.
+     */
+    void completeUpTo(Index last) {
+        List<KeptChange<R>> deferred;
+        synchronized (this) {
+            deferred =
+                    IntStream.range(0, positionOf(last.next()))
+                            .mapToObj(kept::deferred)
+                            .filter(Objects::nonNull)
+                            .toList();
+        }
+        for (int i = deferred.size() - 1; i >= 0; i--) complete(deferred.get(i));
+    }
+
+    private void complete(KeptChange<R> change) {
+        if (!isKept(change)) return;
+        Index index = change.at().index();
+        try {
+            byte[] encoded = codec.encodeReply(change.deferred().whole());
+            synchronized (this) {
+                if (!isKept(change)) return;
+                int position = positionOf(index);
+                bytes += encoded.length - kept.bytes(position);
+                kept.complete(position, encoded);
+                trim();
+            }
+        } catch (RuntimeException e) {
+            synchronized (this) {
+                if (!isKept(change)) return;
+                purge(index);
+            }
+            LOG.warn("the change at {} cannot be read; watches have to start again", index, e);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // after a restart, another change may have the index
+    private synchronized boolean isKept(KeptChange<R> change) {
+        int position = positionOf(change.at().index());
+        return position < kept.size() && kept.deferred(position) == change;
     }
 
     /**

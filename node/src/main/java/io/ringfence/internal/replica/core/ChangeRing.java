@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica.core;
 
 import io.ringfence.api.Codec;
+import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.protocol.EntryId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,7 +58,7 @@ final class ChangeRing<R> {
         return field(position, INDEX);
     }
 
-    /** The encoded size of a change. */
+    /** The encoded size of a change, and what its deferred part takes. */
     int bytes(int position) {
         return (int) field(position, BYTES);
     }
@@ -68,23 +69,41 @@ final class ChangeRing<R> {
             EntryId at = EntryId.of(field(position, EPOCH), index(position));
             objects.set(
                     slot,
-                    new KeptChange<>(at, read(field(position, START), bytes(position)), codec));
+                    new KeptChange<>(
+                            at, read(field(position, START), bytes(position)), null, codec));
         }
         return objects.get(slot);
     }
 
-    void add(EntryId at, byte[] encoded) {
+    /** Null unless that change is deferred. */
+    KeptChange<R> deferred(int position) {
+        KeptChange<R> kept = objects.get(slot(position));
+        return kept == null || kept.deferred() == null ? null : kept;
+    }
+
+    /** Replaces a deferred change with the whole one. */
+    void complete(int position, byte[] encoded) {
+        int slot = slot(position);
+        objects.set(slot, new KeptChange<>(objects.get(slot).at(), encoded, null, codec));
+        fields[slot * FIELDS + BYTES] = encoded.length;
+    }
+
+    /**
+     * @param deferred null unless the bytes are only its head
+     */
+    void add(EntryId at, byte[] encoded, DeferredChange<R> deferred) {
         if (size == objects.size()) resizeSlots(2 * size);
-        boolean small = encoded.length <= ENCODED_BYTES_MAX;
+        boolean small = deferred == null && encoded.length <= ENCODED_BYTES_MAX;
         long needed = bufferedBytes() + (small ? encoded.length : 0);
         if (needed > buffer.length) resizeBuffer(needed);
         int slot = slot(size++);
         fields[slot * FIELDS + EPOCH] = at.epoch().value();
         fields[slot * FIELDS + INDEX] = at.index().value();
         fields[slot * FIELDS + START] = written;
-        fields[slot * FIELDS + BYTES] = encoded.length;
+        fields[slot * FIELDS + BYTES] =
+                encoded.length + (deferred == null ? 0 : deferred.heapBytes());
         if (small) write(encoded);
-        else objects.set(slot, new KeptChange<>(at, encoded, codec));
+        else objects.set(slot, new KeptChange<>(at, encoded, deferred, codec));
     }
 
     /** Frees memory when little of it is in use, because the groups of a node share a limit. */

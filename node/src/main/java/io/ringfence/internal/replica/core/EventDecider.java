@@ -25,6 +25,7 @@ import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.Sent;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import io.ringfence.protocol.internal.effects.TimerWindow;
+import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.leader.DeferredRequests;
 import io.ringfence.protocol.internal.leader.LeaderRules;
 import io.ringfence.protocol.internal.leader.LeaderState;
@@ -170,6 +171,15 @@ public record EventDecider<S, C>(
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }
 
+    /** The check of types in a rollout, and a history, need each whole state (ADR 0074). */
+    private S splicing(S state) {
+        boolean allowed =
+                Feature.SPLICES.isActive(sizes.format())
+                        && types.readers().shapes().isEmpty()
+                        && !shared.effects().explainsDecisions();
+        return shared.storage().splicing(state, allowed);
+    }
+
     private EncodedDecision<S> limited(S before, EncodedDecision<S> decided) {
         return machine.hooks().limited(before, decided, sizes, errors());
     }
@@ -195,7 +205,10 @@ public record EventDecider<S, C>(
                             command,
                             () ->
                                     machine.decide(
-                                            state, context, command, shared.decisions().guard()));
+                                            splicing(state),
+                                            context,
+                                            command,
+                                            shared.decisions().guard()));
         } catch (StateUnavailable e) {
             throw e;
         } catch (AwaitsUpgrade e) {
@@ -223,7 +236,7 @@ public record EventDecider<S, C>(
             return limited(
                     state,
                     machine.onTimer(
-                            state,
+                            splicing(state),
                             context(id, stampMillis, version, Metadata.NONE),
                             key,
                             shared.decisions().guard()));

@@ -21,6 +21,7 @@ import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.context.GroupTypes;
 import io.ringfence.internal.replica.context.MachineErrors;
 import io.ringfence.internal.replica.metrics.ReplicaMetrics;
+import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.internal.replica.state.StateStorage.Image;
 import io.ringfence.persistence.internal.snapshot.ChunkNames;
 import io.ringfence.persistence.internal.snapshot.ChunkStore;
@@ -178,8 +179,16 @@ public final class Machine<S, C, R> {
 
     /** What a snapshot at the last applied entry contains. */
     SnapshotContent<S> content() {
+        Index at = applied.index();
         return new SnapshotContent<>(
-                state, sessions, effects, snapshots(format), version, types(), shared.storage());
+                state,
+                sessions,
+                effects,
+                snapshots(format),
+                version,
+                types(),
+                shared.storage(),
+                () -> changes.completeUpTo(at));
     }
 
     /**
@@ -382,7 +391,12 @@ public final class Machine<S, C, R> {
                         .filter(shared.storage()::isReadable)
                         .orElseGet(() -> calls.fold(machine, before, events));
         state = after;
-        addChange(entry, () -> machine.definition().change(before, context, events, after));
+        Optional<DeferredChange<R>> deferred = shared.storage().deferredChange(events, after);
+        if (deferred.isPresent()) {
+            changes.addDeferred(entry.id(), deferred.get(), e -> errors().log(CHANGING, e));
+        } else {
+            addChange(entry, () -> machine.definition().change(before, context, events, after));
+        }
     }
 
     private void addChange(Entry entry, Supplier<Optional<R>> change) {

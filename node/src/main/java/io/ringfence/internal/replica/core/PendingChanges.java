@@ -52,12 +52,21 @@ final class PendingChanges<R> implements PendingWatch {
     }
 
     /**
-     * Collects the matching changes, and advances the position. False once the response is full.
+     * Collects the matching changes, and advances the position. False once the response is full, or
+     * has to wait for the disk.
      */
     private boolean take(ChangeHistory.Section<R> section) {
         for (KeptChange<R> kept : section.changes()) {
             Change<R> change = kept.change();
             Optional<R> what = watched.apply(change.what());
+            if (what.isPresent() && kept.deferred() != null) {
+                Optional<R> whole = history.whole(kept);
+                if (whole.isEmpty()) {
+                    next = change.at().index();
+                    return false;
+                }
+                what = watched.apply(whole.get());
+            }
             if (what.isEmpty()) continue;
             Change<Payload> encoded = history.encoded(new Change<>(change.at(), what.get()));
             matchingBytes += encoded.what().size();

@@ -15,6 +15,8 @@ import io.ringfence.protocol.internal.session.Sessions;
  *
  * @param version the active state machine version at that entry
  * @param types those that the snapshot may contain
+ * @param beforeUse runs on the snapshot's thread, before the snapshot can replace the replica's
+ *     files
  */
 record SnapshotContent<S>(
         S state,
@@ -23,10 +25,14 @@ record SnapshotContent<S>(
         SnapshotCodec<S> codec,
         int version,
         GroupTypes types,
-        StateStorage storage) {
+        StateStorage storage,
+        Runnable beforeUse) {
     SnapshotVerifier.Coverage verify(SnapshotVerifier written, SnapshotWork work) {
-        return storage.verify(
-                written, new StateStorage.Image<>(state, sessions, effects), codec, work);
+        SnapshotVerifier.Coverage coverage =
+                storage.verify(
+                        written, new StateStorage.Image<>(state, sessions, effects), codec, work);
+        beforeUse.run();
+        return coverage;
     }
 
     /** May block. */

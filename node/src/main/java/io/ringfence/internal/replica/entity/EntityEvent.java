@@ -5,6 +5,7 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.entity.store.SideChanges;
+import io.ringfence.internal.replica.entity.store.Splice;
 import io.ringfence.protocol.internal.log.Content;
 import java.util.Arrays;
 import java.util.List;
@@ -16,8 +17,8 @@ import java.util.Optional;
  * disk.
  *
  * @param event the JSON of the user's event; empty if the decision has none, or if it is not logged
- * @param value a {@link StoredEntity}. That of a deletion is only for watches, and is the state
- *     after the decision's events, if it has any
+ * @param value a {@link StoredEntity}, or a {@link Splice} that results in one. That of a deletion
+ *     is only for watches, and is the state after the decision's events, if it has any
  */
 public record EntityEvent(String id, byte[] event, Write write, byte[] value, SideChanges side) {
     private static final int PARTS_MIN = 4;
@@ -34,7 +35,11 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
         PUT('P'),
         /** Stores the same state with other timers, or removes the entity if the value is empty. */
         TIMERS('T'),
-        DELETE('D');
+        DELETE('D'),
+        /** Like {@link #PUT}, with a splice. */
+        SPLICE('p'),
+        /** Like {@link #TIMERS}, with a splice. */
+        SPLICE_TIMERS('t');
 
         private static final List<Write> ALL = List.of(values());
 
@@ -42,6 +47,10 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
 
         Write(char code) {
             this.code = new byte[] {(byte) code};
+        }
+
+        public boolean isSplice() {
+            return this == SPLICE || this == SPLICE_TIMERS;
         }
 
         private static Write of(byte[] code) {
@@ -93,6 +102,7 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
     }
 
     EntityMap applyTo(EntityMap entities) {
+        if (write.isSplice()) return entities.spliced(id, new Splice(value), side);
         return write == Write.NONE
                 ? entities
                 : entities.with(id, write == Write.DELETE ? null : value, side);
@@ -100,7 +110,7 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
 
     /** The size of the resulting value. */
     int valueBytes() {
-        return value.length;
+        return write.isSplice() ? new Splice(value).valueBytes() : value.length;
     }
 
     /** For a deletion, which does not need the state. */
@@ -110,7 +120,7 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
 
     /** What an outbox needs. */
     EntityEvent bare() {
-        return new EntityEvent(id, event, write, Frames.NONE);
+        return new EntityEvent(id, event, write == Write.SPLICE ? Write.PUT : write, Frames.NONE);
     }
 
     public boolean hasEvent() {

@@ -170,7 +170,8 @@ public final class EntityMachine
 
     /** Whether watches learn of the event. The others only store the names of timers. */
     private static boolean isChange(EntityEvent event) {
-        return event.write() != EntityEvent.Write.TIMERS;
+        return event.write() != EntityEvent.Write.TIMERS
+                && event.write() != EntityEvent.Write.SPLICE_TIMERS;
     }
 
     @Override
@@ -200,7 +201,7 @@ public final class EntityMachine
     }
 
     private EntityReply.State read(EntityMap entities, String id) {
-        byte[] json = StoredEntity.of(entities.get(id)).state();
+        byte[] json = StoredEntity.of(entities, id).state();
         return kinds.ofId(id).forClient(new EntityReply.State(id, json, false));
     }
 
@@ -210,8 +211,11 @@ public final class EntityMachine
         EntityEvent last = events.get(events.size() - 1);
         boolean deleted = last.write() == EntityEvent.Write.DELETE;
         if (!isChange(last)) return Optional.empty();
-        return Optional.of(
-                new EntityReply.State(last.id(), StoredEntity.of(last.value()).state(), deleted));
+        StoredEntity stored =
+                last.write().isSplice()
+                        ? StoredEntity.of(after, last.id())
+                        : StoredEntity.of(last.value());
+        return Optional.of(new EntityReply.State(last.id(), stored.state(), deleted));
     }
 
     @Override
@@ -270,7 +274,10 @@ public final class EntityMachine
         return ReleaseTypes.ofKinds(kinds.types(), this::part, retired());
     }
 
-    /** Stored states are left out: each was readable by all members when its entry was written. */
+    /**
+     * Stored states are left out: each was readable by all members when its entry was written. A
+     * leader that checks states logs no splices.
+     */
     private Optional<KindTypes.Part> part(String role, Object value) {
         if (value instanceof EntityReply.Unchanged both) return part(role, both.reply());
         if (value instanceof EntityReply.Reply reply) {

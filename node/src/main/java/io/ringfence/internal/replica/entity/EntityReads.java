@@ -131,7 +131,7 @@ final class EntityReads<C> implements ReadAhead<C> {
         if (id == null) return List.of();
         EntityMap entities = (EntityMap) state;
         List<ScheduledTimer> all = new ArrayList<>();
-        for (var each : StoredEntity.of(entities.get(id)).timers().entrySet()) {
+        for (var each : StoredEntity.timersOf(entities.find(id)).entrySet()) {
             String key = EntityIds.timer(id, each.getKey());
             if (each.getValue() == StoredEntity.IN_HEAP) heap.timer(key).ifPresent(all::add);
             else all.add(entities.timers().withFailures(new ScheduledTimer(key, each.getValue())));

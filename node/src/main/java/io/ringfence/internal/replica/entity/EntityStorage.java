@@ -8,6 +8,8 @@ import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.internal.replica.entity.store.EntityFiles;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.Splice;
+import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.internal.replica.state.ReadAhead;
 import io.ringfence.internal.replica.state.SnapshotPeers;
 import io.ringfence.internal.replica.state.SnapshotSegments;
@@ -100,6 +102,20 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     @Override
     public int changeBytes(Object before, Object after) {
         return ((EntityMap) after).changeBytes((EntityMap) before);
+    }
+
+    @Override
+    public <S> S splicing(S state, boolean allowed) {
+        return (S) ((EntityMap) state).splicing(allowed);
+    }
+
+    @Override
+    public <R> Optional<DeferredChange<R>> deferredChange(List<?> events, Object after) {
+        EntityEvent last = (EntityEvent) events.get(events.size() - 1);
+        if (last.write() != EntityEvent.Write.SPLICE) return Optional.empty();
+        DeferredChange<?> change =
+                new SplicedChange(last.id(), new Splice(last.value()), (EntityMap) after);
+        return Optional.of((DeferredChange<R>) change);
     }
 
     @Override

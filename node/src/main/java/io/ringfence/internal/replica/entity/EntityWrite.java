@@ -7,6 +7,7 @@ import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.EntityEvent.Write;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.entity.store.SideChanges;
+import io.ringfence.internal.replica.entity.store.Splice;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,10 +23,15 @@ final class EntityWrite {
     /** A value that shrinks by less is not worth a longer entry. */
     private static final int FREED_BYTES_MIN = 64;
 
+    /** A smaller state is always logged whole. */
+    private static final int SPLICED_BYTES_MIN = 1 << 10;
+
+    private static final int[] NO_COPIES = {};
+
     private final EntityMap entities;
     private final String id;
     private final StoredEntity stored;
-    private final int storedBytes;
+    private final EntityMap.Found found;
     private final List<ScheduledTimer> removed = new ArrayList<>();
     private final List<ScheduledTimer> added = new ArrayList<>();
 
@@ -36,11 +42,10 @@ final class EntityWrite {
     private boolean firesEarliest;
 
     EntityWrite(EntityMap entities, String id) {
-        byte[] value = entities.get(id);
         this.entities = entities;
         this.id = id;
-        this.stored = StoredEntity.of(value);
-        this.storedBytes = EntityMap.encodedBytes(id, value);
+        this.found = entities.find(id);
+        this.stored = StoredEntity.of(entities, id, found);
     }
 
     /** The event that moves a stored timer to that later one. It needs none of the user's code. */
@@ -110,7 +115,7 @@ final class EntityWrite {
      * The last event of a decision that does not know what its state shares with the stored one.
      */
     EntityEvent event(byte[] event, Write write, byte[] state) {
-        return event(event, write, state, new int[0]);
+        return event(event, write, state, NO_COPIES);
     }
 
     /**
@@ -121,14 +126,34 @@ final class EntityWrite {
      *     new state, the offset in the stored one, and the length. They ascend by the first
      */
     EntityEvent event(byte[] event, Write write, byte[] state, int[] copies) {
-        byte[] value = new StoredEntity(state, timers == null ? stored.timers() : timers).value();
+        SortedMap<String, Long> all = timers == null ? stored.timers() : timers;
+        Splice splice = splice(write, state, copies, all);
+        if (splice != null) {
+            Write spliced = write == Write.PUT ? Write.SPLICE : Write.SPLICE_TIMERS;
+            return new EntityEvent(id, event, spliced, splice.bytes(), side(splice.valueBytes()));
+        }
+        byte[] value = new StoredEntity(state, all).value();
+        return new EntityEvent(
+                id, event, write, value, side(write == Write.DELETE ? 0 : value.length));
+    }
 
-        int leftBytes = write == Write.DELETE ? 0 : EntityMap.encodedBytes(id, value);
+    /** Null if the whole value is logged. */
+    private Splice splice(Write write, byte[] state, int[] copies, SortedMap<String, Long> all) {
+        if (state.length < SPLICED_BYTES_MIN || write == Write.DELETE) return null;
+        int[] kept = write == Write.TIMERS ? new int[] {0, 0, state.length} : copies;
+        if (kept.length == 0) return null;
+        byte[] onlyTimers = new StoredEntity(Frames.NONE, all).value();
+        return entities.splice(id, found, stored.state(), state, kept, onlyTimers);
+    }
+
+    private SideChanges side(int valueBytes) {
+        int storedBytes = EntityMap.encodedBytes(id, found.valueBytes());
+        int leftBytes = EntityMap.encodedBytes(id, valueBytes);
         int freedBytes =
                 leftBytes == 0 || storedBytes - leftBytes >= FREED_BYTES_MIN
                         ? storedBytes - leftBytes
                         : 0;
         SideChanges side = new SideChanges(freedBytes, firesEarliest, removed, added);
-        return new EntityEvent(id, event, write, value, side.isEmpty() ? SideChanges.NONE : side);
+        return side.isEmpty() ? SideChanges.NONE : side;
     }
 }

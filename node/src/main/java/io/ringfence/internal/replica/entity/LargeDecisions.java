@@ -48,8 +48,7 @@ record LargeDecisions(Codec<?, ?> codec, SizeLimits limits, MachineHooks.LargeEn
 
     /** An entity that a higher limit has allowed may stay as large as it is. */
     private static boolean grows(EntityMap before, EntityEvent last) {
-        byte[] value = before.get(last.id());
-        return value == null || last.valueBytes() > value.length;
+        return last.valueBytes() > before.valueBytes(last.id());
     }
 
     private <S> EncodedDecision<S> entry(S before, EncodedDecision<S> decided) {

@@ -2,6 +2,7 @@ package io.ringfence.internal.replica.entity;
 
 import io.ringfence.entity.internal.RevisedJson;
 import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.internal.replica.entity.store.EntityMap;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -48,6 +49,21 @@ public record StoredEntity(byte[] state, SortedMap<String, Long> timers) {
                     timed ? ByteBuffer.wrap(part).getLong(1) : IN_HEAP);
         }
         return new StoredEntity(parts.get(0), timers);
+    }
+
+    /** The entity with that id. Its state may be shared, so do not change the array. */
+    static StoredEntity of(EntityMap entities, String id) {
+        return of(entities, id, entities.find(id));
+    }
+
+    static StoredEntity of(EntityMap entities, String id, EntityMap.Found found) {
+        if (found.splice() == null) return of(found.value());
+        return new StoredEntity(entities.state(id, found.splice()), timersOf(found));
+    }
+
+    /** Folds no splice. */
+    static SortedMap<String, Long> timersOf(EntityMap.Found found) {
+        return of(found.splice() == null ? found.value() : found.splice().timers()).timers();
     }
 
     /** Identifies the stored state, so that a repair can require it. */

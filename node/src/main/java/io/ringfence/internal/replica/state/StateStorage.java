@@ -14,6 +14,7 @@ import io.ringfence.protocol.internal.message.Local;
 import io.ringfence.protocol.internal.session.Sessions;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -52,6 +53,16 @@ public interface StateStorage {
     /** What the heap holds for the decision between those states only until the next snapshot. */
     default int changeBytes(Object before, Object after) {
         return 0;
+    }
+
+    /** An equal state on which decisions may log splices, or may not (ADR 0074). */
+    default <S> S splicing(S state, boolean allowed) {
+        return state;
+    }
+
+    /** Present if it stands for the state machine's change after those events. */
+    default <R> Optional<DeferredChange<R>> deferredChange(List<?> events, Object after) {
+        return Optional.empty();
     }
 
     /** About how much a snapshot of that state would take off the files. */

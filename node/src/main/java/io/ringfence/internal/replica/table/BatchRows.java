@@ -98,7 +98,7 @@ final class BatchRows<S> {
     }
 
     private RowChange<S> change(LoggedDecision decision) {
-        byte[] stored = decision.state().orElseThrow();
+        byte[] stored = decision.state().orElseThrow().get();
         return RowChange.of(format, decision.key(), stored, decision.stampMillis());
     }
 

@@ -1,8 +1,11 @@
 package io.ringfence.internal.replica.table;
 
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.EntityEvent;
 import io.ringfence.internal.replica.entity.StoredEntity;
+import io.ringfence.internal.replica.entity.store.Splice;
+import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.Envelope;
@@ -12,13 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A decision of one entity, copied out of the log.
  *
  * @param command its type; empty for a timer, or if the leader did not log it
  * @param events the user's JSON; empty if there were events, which the leader did not log
- * @param state present if the decision changed the state: the stored bytes, or none for a deletion
+ * @param state present if the decision changed the state: the stored bytes, or none for a deletion.
+ *     A splice is folded only if its state is needed
  */
 record LoggedDecision(
         EntryId entry,
@@ -29,29 +34,43 @@ record LoggedDecision(
         Map<String, String> metadata,
         Optional<List<byte[]>> events,
         Optional<String> rejection,
-        Optional<byte[]> state) {
+        Optional<Supplier<byte[]>> state) {
+    /** Finds the state after a splice. */
+    interface Splices {
+        byte[] stateAfter(Progress entry, String id, Splice splice);
+    }
+
     /** Empty unless the entry is a decision of an entity whose id has that prefix. */
-    static Optional<LoggedDecision> of(Entry entry, String prefix) {
+    static Optional<LoggedDecision> of(Entry entry, String prefix, Splices splices) {
         if (!(entry.content() instanceof Content.Decided decided)) return Optional.empty();
         // A held message is decided later, by an entry of its own.
         if (Envelope.heldFor(decided.metadata()).isPresent()) return Optional.empty();
         if (EntityEvent.postpones(decided)) return Optional.empty();
         return EntityEvent.deciderOf(decided)
                 .filter(id -> id.startsWith(prefix))
-                .map(id -> of(entry, decided, EntityIds.key(id)));
+                .map(id -> of(entry, decided, EntityIds.key(id), splices));
     }
 
-    private static LoggedDecision of(Entry entry, Content.Decided decided, String key) {
+    private static LoggedDecision of(
+            Entry entry, Content.Decided decided, String key, Splices splices) {
         List<byte[]> events = new ArrayList<>();
-        Optional<byte[]> state = Optional.empty();
+        Optional<Supplier<byte[]>> state = Optional.empty();
         boolean applied = false;
         for (Payload stored : decided.events()) {
             EntityEvent event = EntityEvent.CODEC.decode(stored.toByteArray());
             if (event.hasEvent()) events.add(event.event());
             if (event.write() == EntityEvent.Write.PUT) {
-                state = Optional.of(StoredEntity.of(event.value()).state());
+                byte[] whole = StoredEntity.of(event.value()).state();
+                state = Optional.of(() -> whole);
+            } else if (event.write() == EntityEvent.Write.SPLICE) {
+                Progress at = Progress.at(entry.id(), entry.stampMillis());
+                state =
+                        Optional.of(
+                                () ->
+                                        splices.stateAfter(
+                                                at, event.id(), new Splice(event.value())));
             } else if (event.write() == EntityEvent.Write.DELETE) {
-                state = Optional.of(new byte[0]);
+                state = Optional.of(() -> Frames.NONE);
             }
             applied = state.isPresent() && event.value().length > 0;
         }

@@ -6,11 +6,13 @@ import io.ringfence.internal.replica.context.PublishedState;
 import io.ringfence.internal.replica.entity.EntityRange;
 import io.ringfence.internal.replica.entity.StoredEntity;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.Splice;
 import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.internal.Founding;
 import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.effects.StateUnavailable;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Log;
 import io.ringfence.protocol.internal.partition.Handover;
@@ -53,6 +55,9 @@ final class PartitionReader {
     private final String kind;
     private final String prefix;
     private final int bytesMax;
+
+    /** The last entry whose state was no longer available. It counts as dropped from the log. */
+    private volatile Progress lost = Progress.NONE;
 
     PartitionReader(GroupContext shared, Partition partition, String kind) {
         this.shared = shared;
@@ -102,6 +107,7 @@ final class PartitionReader {
         boolean handedOver = Handover.of(shared.effects().pending(), origin, "").isPresent();
         var group = new TableClaim.Claimant(owner, partition.count(), origin, handedOver);
         Progress base = Progress.at(now.log().base(), now.log().origin().stampMillis());
+        if (lost.index() > base.index()) base = lost;
         Progress applied = Progress.at(now.at(), now.log().stampAt(now.at().index()));
         return new TableClaim(group, new TableClaim.Span(base, applied), writer, history, accepted);
     }
@@ -143,7 +149,9 @@ final class PartitionReader {
         int count = (int) Math.min(waiting, Math.min(entriesMax, BATCH_ENTRIES));
         List<Entry> entries = now.log().slice(from.entry().index().next(), count, bytesMax);
         List<LoggedDecision> decisions = new ArrayList<>();
-        for (Entry each : entries) LoggedDecision.of(each, prefix).ifPresent(decisions::add);
+        for (Entry each : entries) {
+            LoggedDecision.of(each, prefix, this::stateAfter).ifPresent(decisions::add);
+        }
         boolean behind = entries.size() < waiting;
         Progress progress = progress(from.progress(), entries, decisions, behind);
         Refill refill = from.refill();
@@ -164,6 +172,22 @@ final class PartitionReader {
         }
         return Optional.of(
                 new Batch(from, from.with(progress, refill), decisions, swept, filled, behind));
+    }
+
+    /** Asks the newest state, so that a batch holds none. */
+    private byte[] stateAfter(Progress entry, String id, Splice splice) {
+        Object now =
+                shared.published()
+                        .state()
+                        .orElseThrow(() -> new StateUnavailable("the replica has no state"))
+                        .state();
+        Optional<byte[]> state = ((EntityMap) now).stateAfter(id, splice);
+        if (state.isPresent()) return state.get();
+        lost = entry;
+        throw new StateUnavailable(
+                "a snapshot has replaced the state after the entry "
+                        + entry.index()
+                        + ", so the table will be refilled");
     }
 
     private Progress progress(

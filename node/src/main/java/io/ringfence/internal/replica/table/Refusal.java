@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica.table;
 
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
@@ -62,6 +63,7 @@ record Refusal(String error, boolean clash) {
         return io
                 || cause instanceof SQLTransientException
                 || cause instanceof SQLRecoverableException
+                || cause instanceof StateUnavailable
                 || cause instanceof TimeoutException
                 || cause instanceof InterruptedException
                 || cause instanceof LinkageError

@@ -42,7 +42,7 @@ class ChangeRingTest {
 
     private Change<String> add(long index, String what) {
         EntryId at = EntryId.of(1 + index / 100, index);
-        ring.add(at, codec.encodeReply(what));
+        ring.add(at, codec.encodeReply(what), null);
         return new Change<>(at, what);
     }
 

@@ -103,7 +103,8 @@ class SnapshotTakerTest {
                 codec,
                 0,
                 GroupTypes.none(),
-                new HeapStorage());
+                new HeapStorage(),
+                () -> {});
     }
 
     private <T extends ReplicaMessage> T take(Throwing codec, Class<T> result) {

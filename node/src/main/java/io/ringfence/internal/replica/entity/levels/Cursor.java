@@ -13,6 +13,7 @@ public final class Cursor {
     private int keyAt;
     private int valueAt;
     private int end;
+    private boolean splice;
 
     public void open(byte[] page, int length) {
         bytes = page;
@@ -23,6 +24,11 @@ public final class Cursor {
 
     /** Moves to the entity at that offset. */
     public void openAt(byte[] entities, int offset) {
+        openAt(entities, offset, false);
+    }
+
+    public void openAt(byte[] entities, int offset, boolean isSplice) {
+        splice = isSplice;
         bytes = entities;
         limit = entities.length;
         end = offset;
@@ -79,6 +85,11 @@ public final class Cursor {
     /** An empty value stands for a deletion. */
     public boolean isDeletion() {
         return valueAt == end;
+    }
+
+    /** Whether the value is a splice. Only a change in the heap can have one. */
+    public boolean isSplice() {
+        return splice;
     }
 
     public int size() {

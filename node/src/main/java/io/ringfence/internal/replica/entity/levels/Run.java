@@ -14,6 +14,12 @@ public interface Run {
     /** Passes the entry that {@link #peek} has returned. It never blocks. */
     void skip();
 
+    /** The value of the next entry if that has the key; otherwise null. */
+    default byte[] valueOf(byte[] key) {
+        Cursor next = peek();
+        return next != null && next.compareKey(key) == 0 ? next.value() : null;
+    }
+
     /** The remaining entries of this run that meet the condition. */
     default Run filter(Predicate<Cursor> wanted) {
         Run all = this;

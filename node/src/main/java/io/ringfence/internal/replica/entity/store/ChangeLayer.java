@@ -49,12 +49,30 @@ record ChangeLayer(long from, ChangeLog log, int length, List<Change> last, long
         return all;
     }
 
-    /** Empty for a deletion; null if no change has the key. */
-    byte[] get(byte[] key, long hash) {
+    int size() {
+        return length + last.size();
+    }
+
+    /** The newest change with that key; null if there is none. */
+    Change get(byte[] key, long hash) {
         for (int i = last.size() - 1; i >= 0; i--) {
-            if (Arrays.equals(key, last.get(i).key())) return last.get(i).value();
+            if (Arrays.equals(key, last.get(i).key())) return last.get(i);
         }
         return log.get(length, key, hash);
+    }
+
+    /**
+     * The key's newest whole value among that many first changes; null if there is none. Adds the
+     * splices after that value to the list, the newest first.
+     */
+    byte[] chain(int first, byte[] key, long hash, List<Splice> splices) {
+        for (int i = first - length - 1; i >= 0; i--) {
+            Change change = last.get(i);
+            if (!Arrays.equals(key, change.key())) continue;
+            if (!change.isSplice()) return change.value();
+            splices.add(new Splice(change.value()));
+        }
+        return log.chain(Math.min(first, length), key, hash, splices);
     }
 
     /** Those after that count: see {@link ChangeLog#export}. */

@@ -18,21 +18,30 @@ final class ChangeLog {
     /**
      * @param value empty for a deletion
      * @param freedBytes see {@link OrderedChanges#freedBytes}
+     * @param isSplice whether the value is a {@link Splice}
      */
-    record Change(byte[] key, byte[] value, int freedBytes) {
+    record Change(byte[] key, byte[] value, int freedBytes, boolean isSplice) {
+        Change(byte[] key, byte[] value, int freedBytes) {
+            this(key, value, freedBytes, false);
+        }
+
         Change {
             freedBytes = Math.min(freedBytes, (1 << FREED_BITS) - 1);
         }
 
         boolean isSame(Change other) {
             return freedBytes == other.freedBytes
+                    && isSplice == other.isSplice
                     && Arrays.equals(key, other.key)
                     && Arrays.equals(value, other.value);
         }
     }
 
     private static final int FREED_BITS = 23;
+    private static final long SPLICE_BIT = 1L << FREED_BITS;
+    private static final int OFFSET_SHIFT = FREED_BITS + 1;
     private static final int OFFSET_BITS = 16;
+    private static final int CHUNK_SHIFT = OFFSET_SHIFT + OFFSET_BITS;
 
     /** The number of a change, plus one, takes the low bits of a slot. */
     private static final long NUMBER_MASK = (1 << 24) - 1;
@@ -108,17 +117,20 @@ final class ChangeLog {
         return hash & ~NUMBER_MASK;
     }
 
-    /** An address is the chunk's number in its highest bits, the offset, and the freed bytes. */
+    /**
+     * An address is the chunk's number in its highest bits, the offset, the splice bit, and the
+     * freed bytes.
+     */
     static void open(Cursor cursor, List<byte[]> chunks, long address) {
-        cursor.openAt(chunkOf(chunks, address), offsetOf(address));
+        cursor.openAt(chunkOf(chunks, address), offsetOf(address), (address & SPLICE_BIT) != 0);
     }
 
     static byte[] chunkOf(List<byte[]> chunks, long address) {
-        return chunks.get((int) (address >>> (OFFSET_BITS + FREED_BITS)));
+        return chunks.get((int) (address >>> CHUNK_SHIFT));
     }
 
     static int offsetOf(long address) {
-        return (int) (address >>> FREED_BITS) & (CHUNK_BYTES_MAX - 1);
+        return (int) (address >>> OFFSET_SHIFT) & (CHUNK_BYTES_MAX - 1);
     }
 
     static int freedBytes(long address) {
@@ -132,24 +144,29 @@ final class ChangeLog {
     synchronized ChangeLog with(int length, Change change) {
         added.set(change.key(), change.value());
         if (length == size) {
-            append(hash(change.key()), change.freedBytes());
+            append(hash(change.key()), change);
             return this;
         }
         open(stored, chunks, addresses[length]);
-        if (stored.isSame(added) && freedBytes(addresses[length]) == change.freedBytes()) {
+        if (stored.isSame(added)
+                && stored.isSplice() == change.isSplice()
+                && freedBytes(addresses[length]) == change.freedBytes()) {
             return this;
         }
         ChangeLog copy = new ChangeLog();
         for (int number = 0; number < length; number++) {
             open(stored, chunks, addresses[number]);
-            copy.with(
-                    number,
-                    new Change(stored.key(), stored.value(), freedBytes(addresses[number])));
+            copy.with(number, opened(number, stored.key()));
         }
         return copy.with(length, change);
     }
 
-    private void append(long hash, int freedBytes) {
+    /** The change at which the cursor is. */
+    private Change opened(int number, byte[] key) {
+        return new Change(key, stored.value(), freedBytes(addresses[number]), stored.isSplice());
+    }
+
+    private void append(long hash, Change change) {
         if (size == NUMBER_MASK) {
             throw new IllegalStateException("too many changes without a snapshot");
         }
@@ -166,9 +183,10 @@ final class ChangeLog {
             previous = Arrays.copyOf(previous, 2 * size);
         }
         addresses[size] =
-                ((chunks.size() - 1L) << (OFFSET_BITS + FREED_BITS))
-                        | ((long) chunk.position() << FREED_BITS)
-                        | freedBytes;
+                ((chunks.size() - 1L) << CHUNK_SHIFT)
+                        | ((long) chunk.position() << OFFSET_SHIFT)
+                        | (change.isSplice() ? SPLICE_BIT : 0)
+                        | change.freedBytes();
         added.copyTo(chunk);
         int slot = slotOf(hash);
         boolean free = slots[slot] == 0;
@@ -195,19 +213,31 @@ final class ChangeLog {
         for (long each : old) if (each != 0) slots[slotOf(each & ~NUMBER_MASK)] = each;
     }
 
-    /** The newest value among the first {@code length} changes; null if none has the key. */
-    synchronized byte[] get(int length, byte[] key, long hash) {
+    /** The newest of the first {@code length} changes with that key; null if there is none. */
+    synchronized Change get(int length, byte[] key, long hash) {
         for (int number = numberIn(slotOf(hash)); number >= 0; number = previous[number]) {
             if (number >= length) continue;
             open(stored, chunks, addresses[number]);
-            if (stored.compareKey(key) == 0) return stored.value();
+            if (stored.compareKey(key) == 0) return opened(number, key);
+        }
+        return null;
+    }
+
+    /** See {@link ChangeLayer#chain}. */
+    synchronized byte[] chain(int length, byte[] key, long hash, List<Splice> splices) {
+        for (int number = numberIn(slotOf(hash)); number >= 0; number = previous[number]) {
+            if (number >= length) continue;
+            open(stored, chunks, addresses[number]);
+            if (stored.compareKey(key) != 0) continue;
+            if (!stored.isSplice()) return stored.value();
+            splices.add(new Splice(stored.value()));
         }
         return null;
     }
 
     /** Adds the chunks to that list, and returns the addresses of those changes within the list. */
     synchronized LongStream export(int from, int to, List<byte[]> allChunks) {
-        long shift = (long) allChunks.size() << (OFFSET_BITS + FREED_BITS);
+        long shift = (long) allChunks.size() << CHUNK_SHIFT;
         allChunks.addAll(chunks);
         return Arrays.stream(addresses, from, to).map(address -> address + shift);
     }

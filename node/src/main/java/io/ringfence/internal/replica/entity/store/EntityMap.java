@@ -4,6 +4,7 @@ import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.store.ChangeLog.Change;
+import io.ringfence.internal.replica.entity.store.SpliceChains.Stored;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +50,19 @@ public final class EntityMap {
         }
     }
 
+    /**
+     * An entity as this state has it: a whole value, a splice, or neither if it does not exist.
+     *
+     * @param heapFrom the heap has its whole value, or the start of its chain, among the changes
+     *     after this count; negative if that is not known
+     */
+    public record Found(byte[] value, Splice splice, long heapFrom) {
+        public int valueBytes() {
+            if (splice != null) return splice.valueBytes();
+            return value == null ? 0 : value.length;
+        }
+    }
+
     private final EntityTable.Source source;
     private final long count;
     private final ChangeLayer newest;
@@ -59,13 +74,22 @@ public final class EntityMap {
 
     private final StoredTimers timers;
 
+    /** All states share it. */
+    private final FoldedStates folded;
+
+    private final boolean splicing;
+
     private EntityMap(
             EntityTable.Source source,
             long count,
             ChangeLayer newest,
             List<SharedLayer> layers,
             Tally tally,
-            StoredTimers timers) {
+            StoredTimers timers,
+            FoldedStates folded,
+            boolean splicing) {
+        this.folded = folded;
+        this.splicing = splicing;
         this.source = source;
         this.count = count;
         this.newest = newest;
@@ -82,12 +106,26 @@ public final class EntityMap {
     /** The state of the table with that count; the empty state for 0. */
     static EntityMap over(EntityTable.Source source, long count, StoredTimers timers) {
         Tally none = new Tally(null, 0, 0, new AtomicLong());
-        return new EntityMap(source, count, ChangeLayer.after(count), List.of(), none, timers);
+        return new EntityMap(
+                source,
+                count,
+                ChangeLayer.after(count),
+                List.of(),
+                none,
+                timers,
+                new FoldedStates(),
+                false);
     }
 
     /** For a state that was decoded into the heap. */
     EntityMap counting(long changes) {
-        return new EntityMap(source, changes, newest, layers, tally, timers);
+        return new EntityMap(source, changes, newest, layers, tally, timers, folded, splicing);
+    }
+
+    /** An equal state on which decisions may log splices, or may not. */
+    public EntityMap splicing(boolean allowed) {
+        if (allowed == splicing) return this;
+        return new EntityMap(source, count, newest, layers, tally, timers, folded, allowed);
     }
 
     long count() {
@@ -105,12 +143,70 @@ public final class EntityMap {
      * @throws StateUnavailable if the replica's table is damaged, or does not fit this value
      */
     public byte[] get(String id) {
-        byte[] changed = changed(id);
-        if (changed != null) return changed.length == 0 ? null : changed;
+        Found found = find(id);
+        Splice splice = found.splice();
+        return splice == null ? found.value() : splice.value(state(id, splice));
+    }
+
+    /** Like {@link #get}, but folds no splice. */
+    public Found find(String id) {
+        Found changed = changed(id);
+        if (changed != null) return changed;
+        return new Found(read(floor(), table -> table.get(id)).value(), null, -1);
+    }
+
+    /** The size of what {@link #get} returns; 0 if there is no such entity. */
+    public int valueBytes(String id) {
+        return find(id).valueBytes();
+    }
+
+    /** The state after the splice that {@link #find} has returned. Otherwise like {@link #get}. */
+    public byte[] state(String id, Splice splice) {
+        return stateAfter(id, splice).orElseThrow(SpliceChains::wrongBase);
+    }
+
+    /**
+     * The state after any splice that has led to this value. May be empty if a snapshot contains a
+     * later change of the entity. Otherwise like {@link #get}.
+     */
+    public Optional<byte[]> stateAfter(String id, Splice splice) {
+        byte[] state = folded.get(id, splice);
+        if (state != null) return Optional.of(state);
+        List<ChangeLayer> all = inHeap();
+        state =
+                new SpliceChains(all, count, key -> read(floor(all), table -> table.get(id)))
+                        .stateAfter(EntityPages.key(id), splice);
+        if (state != null) folded.put(id, splice, state);
+        return Optional.ofNullable(state);
+    }
+
+    /**
+     * A splice from the entity's state to that one, for {@link #spliced}. Null if the whole value
+     * should be logged. A chain ends when the heap has released its start, so the heap limits the
+     * total size of the entities that a snapshot has to fold.
+     *
+     * @param found the result of {@link #find}
+     * @param copies see {@link Splice#between}
+     * @param timers see {@link Splice#timers}
+     */
+    public Splice splice(
+            String id, Found found, byte[] before, byte[] after, int[] copies, byte[] timers) {
+        if (!splicing || found.heapFrom() < floor()) return null;
+        Splice.Chain chain =
+                found.splice() == null
+                        ? new Splice.Chain(found.heapFrom(), 0)
+                        : found.splice().chain();
+        Splice splice = Splice.between(count, chain, before, after, copies, timers);
+        if (splice != null) folded.put(id, splice, after);
+        return splice;
+    }
+
+    private Stored read(long floor, Function<EntityTable, byte[]> value) {
         while (true) {
-            EntityTable table = table(floor());
+            EntityTable table = table(floor);
+            if (table == null) return new Stored(0, null);
             try {
-                return table == null ? null : table.get(id);
+                return new Stored(table.count(), value.apply(table));
             } catch (StateUnavailable e) {
                 if (source.current() == table) throw e;
             }
@@ -122,7 +218,9 @@ public final class EntityMap {
         long floor = floor();
         if (floor == 0) return true;
         EntityTable table = source.current();
-        return !fits(table, floor) || table.isInMemory(id) || changed(id) != null;
+        if (!fits(table, floor) || table.isInMemory(id)) return true;
+        Found changed = changed(id);
+        return changed != null && changed.heapFrom() >= floor;
     }
 
     /** False if the replica's table is too old or too new for this value. */
@@ -131,16 +229,27 @@ public final class EntityMap {
         return floor == 0 || fits(source.current(), floor);
     }
 
-    private byte[] changed(String id) {
+    /** Null if the heap has no change of the entity. */
+    private Found changed(String id) {
         byte[] key = EntityPages.key(id);
         long hash = ChangeLog.hash(key);
-        byte[] found = newest.get(key, hash);
+        ChangeLayer layer = newest;
+        Change found = layer.get(key, hash);
         for (int i = 0; found == null && i < layers.size(); i++) {
-            ChangeLayer changes = layers.get(i).changes();
-            if (changes == null) break;
-            found = changes.get(key, hash);
+            layer = layers.get(i).changes();
+            if (layer == null) break;
+            found = layer.get(key, hash);
         }
-        return found;
+        if (found == null) return null;
+        if (!found.isSplice()) {
+            return new Found(found.value().length == 0 ? null : found.value(), null, layer.from());
+        }
+        Splice splice = new Splice(found.value());
+        return new Found(null, splice, splice.chain().from());
+    }
+
+    private static long floor(List<ChangeLayer> inHeap) {
+        return inHeap.get(inHeap.size() - 1).from();
     }
 
     /** It only rises, so it is safe to ask for it after looking at the changes. */
@@ -176,11 +285,18 @@ public final class EntityMap {
     }
 
     public EntityMap with(String id, byte[] value, SideChanges side) {
-        Change change =
-                new Change(
-                        EntityPages.key(id),
-                        value == null ? Frames.NONE : value,
-                        side.freedBytes());
+        byte[] stored = value == null ? Frames.NONE : value;
+        return with(id, new Change(EntityPages.key(id), stored, side.freedBytes()), side);
+    }
+
+    /** Only stores the splice. Throws {@link StateUnavailable} if it was made for another state. */
+    public EntityMap spliced(String id, Splice splice, SideChanges side) {
+        if (splice.count() != count) throw SpliceChains.wrongBase();
+        return with(
+                id, new Change(EntityPages.key(id), splice.bytes(), side.freedBytes(), true), side);
+    }
+
+    private EntityMap with(String id, Change change, SideChanges side) {
         if (!side.hasTimers()) return with(List.of(change), id, timers);
         List<Change> all = new ArrayList<>();
         StoredTimers after = timers.after(side, all);
@@ -199,7 +315,7 @@ public final class EntityMap {
         if (next == null) {
             if (!isFull(changes, needed)) {
                 changes.log().continueAt(changes.length());
-                return new EntityMap(source, to, changes, needed, now, after);
+                return new EntityMap(source, to, changes, needed, now, after, folded, splicing);
             }
             ended = new SharedLayer(changes, to);
             next = ended.after(changes);
@@ -207,7 +323,7 @@ public final class EntityMap {
         }
         List<SharedLayer> more = new ArrayList<>(needed);
         more.add(0, ended);
-        return new EntityMap(source, to, next, List.copyOf(more), now, after);
+        return new EntityMap(source, to, next, List.copyOf(more), now, after, folded, splicing);
     }
 
     private List<SharedLayer> uncovered() {
@@ -266,18 +382,18 @@ public final class EntityMap {
     public long growthBytes(EntityMap before) {
         if (count == before.count) return 0;
         String id = tally.id();
-        return (long) encodedBytes(id, get(id)) - encodedBytes(id, before.get(id));
+        return (long) encodedBytes(id, valueBytes(id)) - encodedBytes(id, before.valueBytes(id));
     }
 
     /**
      * Whether the decision after that value was a deletion, even of an entity that did not exist.
      */
     public boolean hasDeleted(EntityMap before) {
-        return count != before.count && get(tally.id()) == null;
+        return count != before.count && valueBytes(tally.id()) == 0;
     }
 
-    public static int encodedBytes(String id, byte[] value) {
-        return value == null || value.length == 0 ? 0 : id.length() + value.length;
+    public static int encodedBytes(String id, int valueBytes) {
+        return valueBytes == 0 ? 0 : id.length() + valueBytes;
     }
 
     public StoredTimers timers() {
@@ -287,7 +403,7 @@ public final class EntityMap {
     /** An equal state whose window of timers has a later horizon. Blocks. */
     public EntityMap withMoreTimers() {
         StoredTimers more = timers.reading(scan(StoredTimers.key(timers.window().horizon())));
-        return new EntityMap(source, count, newest, layers, tally, more);
+        return new EntityMap(source, count, newest, layers, tally, more, folded, splicing);
     }
 
     /**
@@ -296,11 +412,11 @@ public final class EntityMap {
      */
     public Optional<EntityMap> withTimersOf(EntityMap earlier) {
         List<ChangeLayer> all = inHeap();
-        if (all.get(all.size() - 1).from() > earlier.count) return Optional.empty();
-        HeapChanges changes = new HeapChanges(all, earlier.count);
-        Run since = changes.sorted(0, changes.size()).from(new byte[] {0});
+        if (floor(all) > earlier.count) return Optional.empty();
+        Run since = new HeapChanges(chains(all), earlier.count).sorted().from(new byte[] {0});
         StoredTimers more = timers.with(earlier.timers.window(), since);
-        return Optional.of(new EntityMap(source, count, newest, layers, tally, more));
+        return Optional.of(
+                new EntityMap(source, count, newest, layers, tally, more, folded, splicing));
     }
 
     /** The stored timers from that position on, in the order in which they fire. Blocks. */
@@ -322,11 +438,14 @@ public final class EntityMap {
     /** Later calls, also on later values, reuse most of the sorting. */
     private Run scan(byte[] fromKey) {
         List<ChangeLayer> all = inHeap();
-        long floor = all.get(all.size() - 1).from();
-        return new EntityScan(
-                fromKey,
-                all.stream().flatMap(layer -> layer.sorted().stream()).toList(),
-                () -> table(floor));
+        List<SortedChanges> runs = all.stream().flatMap(layer -> layer.sorted().stream()).toList();
+        return chains(all).folded(new EntityScan(fromKey, runs, () -> table(floor(all))));
+    }
+
+    /** For scans, which bypass the caches. */
+    private SpliceChains chains(List<ChangeLayer> all) {
+        return new SpliceChains(
+                all, count, key -> read(floor(all), table -> table.from(key).valueOf(key)));
     }
 
     /** The newest come first. */
@@ -346,16 +465,13 @@ public final class EntityMap {
      */
     Iterator<byte[]> records() {
         List<ChangeLayer> all = inHeap();
-        long floor = all.get(all.size() - 1).from();
+        long floor = floor(all);
         EntityTable table = source == null ? null : source.current();
         long covered = fits(table, floor) ? table.count() : floor;
-        HeapChanges changes = new HeapChanges(all, covered);
-        Run entries =
-                new EntityScan(
-                        Frames.NONE,
-                        List.of(changes.sorted(0, changes.size())),
-                        () -> table(covered));
-        return EntityPages.records(count, entries.withoutDeletions());
+        SpliceChains chains = chains(all);
+        List<SortedChanges> changes = List.of(new HeapChanges(chains, covered).sorted());
+        Run entries = new EntityScan(Frames.NONE, changes, () -> table(covered));
+        return EntityPages.records(count, chains.folded(entries).withoutDeletions());
     }
 
     /** Reads all entities, unless the counts differ. */

@@ -5,6 +5,7 @@ import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.levels.Segment;
 import io.ringfence.internal.replica.entity.levels.SegmentLayout;
+import io.ringfence.internal.replica.entity.store.SpliceChains.Stored;
 import io.ringfence.internal.replica.state.SnapshotWork;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.persistence.internal.snapshot.SnapshotReader;
@@ -59,7 +60,12 @@ public final class EntityWriter {
         try (SnapshotPacer pacer = new SnapshotPacer(work, files.store());
                 SnapshotDraft draft = new SnapshotDraft(files, sizes, pacer)) {
             SegmentLayout base = draft.hold().keep(() -> files.base(floor, state.count()));
-            HeapChanges changes = new HeapChanges(layers, base.count());
+            SpliceChains chains =
+                    new SpliceChains(
+                            layers,
+                            state.count(),
+                            key -> new Stored(base.count(), base.from(key, draft).valueOf(key)));
+            HeapChanges changes = new HeapChanges(chains, base.count());
             pacer.expect(expectedBytes(base, changes), 0, filesPart());
             SegmentLayout layout =
                     new Merges(sizes, draft).after(base, changes).with(state.timers().all());

@@ -2,6 +2,7 @@ package io.ringfence.internal.replica.entity.store;
 
 import io.ringfence.internal.replica.entity.levels.Cursor;
 import io.ringfence.internal.replica.entity.levels.OrderedChanges;
+import io.ringfence.internal.replica.entity.levels.Run;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -10,12 +11,13 @@ import java.util.List;
 /** The changes of a state after some count, in the order of the log. Not thread-safe. */
 final class HeapChanges implements OrderedChanges {
     private final List<byte[]> chunks = new ArrayList<>();
+    private final SpliceChains chains;
     private final long[] addresses;
     private final Cursor cursor = new Cursor();
 
-    /** The newest layer comes first. */
-    HeapChanges(List<ChangeLayer> layers, long count) {
-        List<ChangeLayer> oldestFirst = new ArrayList<>(layers);
+    HeapChanges(SpliceChains chains, long count) {
+        this.chains = chains;
+        List<ChangeLayer> oldestFirst = new ArrayList<>(chains.layers());
         Collections.reverse(oldestFirst);
         this.addresses =
                 oldestFirst.stream().flatMapToLong(layer -> layer.export(count, chunks)).toArray();
@@ -50,7 +52,12 @@ final class HeapChanges implements OrderedChanges {
     }
 
     @Override
-    public SortedChanges sorted(int from, int to) {
-        return new SortedChanges(chunks, Arrays.copyOfRange(addresses, from, to));
+    public Run sorted(int from, int to) {
+        return chains.folded(new SortedChanges(chunks, Arrays.copyOfRange(addresses, from, to)));
+    }
+
+    /** The newest change of each key, which may be a splice. */
+    SortedChanges sorted() {
+        return new SortedChanges(chunks, addresses.clone());
     }
 }

@@ -149,7 +149,7 @@ class EntityFilesTest {
     }
 
     private static EntityMap deleted(EntityMap state, int n) {
-        int freedBytes = EntityMap.encodedBytes(id(n), state.get(id(n)));
+        int freedBytes = EntityMap.encodedBytes(id(n), state.valueBytes(id(n)));
         return state.with(id(n), null, new SideChanges(freedBytes, false, List.of(), List.of()));
     }
 

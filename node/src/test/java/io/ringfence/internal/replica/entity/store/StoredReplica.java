@@ -41,7 +41,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Entity files over a chunk store. Their background work runs only when the test says so. */
-final class StoredReplica implements AutoCloseable {
+public final class StoredReplica implements AutoCloseable {
     static final int KEPT_BYTES = 4 << 10;
     static final Merges.Sizes SIZES = new Merges.Sizes(10 << 10, 20 << 10, 40 << 10);
 
@@ -49,8 +49,8 @@ final class StoredReplica implements AutoCloseable {
     final List<Local> toRules = new ArrayList<>();
     final EntityDirectory directory;
     final ChunkStore store;
-    EntityFiles files;
-    ChunkedSnapshot newest;
+    public EntityFiles files;
+    public ChunkedSnapshot newest;
 
     /** That of the last snapshot. */
     long index;
@@ -62,7 +62,7 @@ final class StoredReplica implements AutoCloseable {
     private boolean fewVoters;
 
     /** One of three voters with the embedded database, so it keeps no copies. */
-    StoredReplica(Path data) {
+    public StoredReplica(Path data) {
         this(data, StoredReplica::memory);
     }
 
@@ -143,7 +143,7 @@ final class StoredReplica implements AutoCloseable {
     }
 
     /** Drops all other snapshots afterwards. */
-    ChunkedSnapshot snapshot(EntityMap state) {
+    public ChunkedSnapshot snapshot(EntityMap state) {
         record(prepare(state));
         dropOthers();
         return newest;
@@ -180,7 +180,7 @@ final class StoredReplica implements AutoCloseable {
         record(newest);
     }
 
-    EntityMap restart() {
+    public EntityMap restart() {
         reopen();
         return restore();
     }
@@ -207,7 +207,7 @@ final class StoredReplica implements AutoCloseable {
     }
 
     /** Receives the source's newest snapshot, and returns the segments that it had to fetch. */
-    List<Segment> receive(StoredReplica source) {
+    public List<Segment> receive(StoredReplica source) {
         ChunkedSnapshot head = source.newest;
         List<Integer> missing = offer(source, head);
         fetch(source, head, missing);
@@ -215,7 +215,7 @@ final class StoredReplica implements AutoCloseable {
         return missing.stream().map(n -> listed(head).part(n).segment()).distinct().toList();
     }
 
-    EntityMap install(ChunkedSnapshot head) {
+    public EntityMap install(ChunkedSnapshot head) {
         record(head);
         dropOthers();
         return restore();
