@@ -246,6 +246,13 @@ public final class Revisions<S> {
         return former;
     }
 
+    /** The stored bytes of a state in the last revision, and what is read back from them. */
+    @SuppressWarnings("unchecked") // the last revision has the kind's class
+    public Kind.Written<S> written(S state) {
+        Kind.Written<Object> own = Kind.written("state", codecs(last()).stored(), state);
+        return new Kind.Written<>(new RevisedJson(last(), own.json()).stored(), (S) own.read());
+    }
+
     /** Throws {@link AwaitsUpgrade} unless the state is read back from that revision. */
     public byte[] write(String id, S state, int revision) {
         return write(id, state, revision, Frames.NONE);
@@ -258,8 +265,8 @@ public final class Revisions<S> {
      *     empty
      */
     public byte[] write(String id, S state, int revision, byte[] replaced) {
-        byte[] json = Kind.written("state", codecs(last()).stored(), state).json();
-        if (revision == last()) return new RevisedJson(revision, json).stored();
+        byte[] own = written(state).json();
+        if (revision == last()) return own;
         try {
             RevisedJson kept = merged(id, state, revision, replaced);
             if (kept.revision() == revision) return kept.stored();

@@ -17,38 +17,39 @@ final class DecodedState<S> implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
     record Encoded(byte[] bytes, int[] copies) {}
 
+    /** Decoding a smaller state costs less than keeping it. */
+    private static final int KEPT_BYTES_MIN = 512;
+
     private static final int[] NO_COPIES = {};
 
     private final DecodedStates cache;
-
-    /** Null for a small state. */
-    private final DecodedStates.Slot<S> slot;
 
     private final Kind<S, ?, ?, ?> kind;
     private final String id;
     private final S value;
 
+    /** Locked; null while the state is small. */
+    private DecodedStates.Slot<S> slot;
+
     /** Null unless the state can be encoded in parts. */
     private KnownJson<S> known;
 
+    /** Blocks while another thread uses a large state of that entity. */
     DecodedState(
             DecodedStates cache,
-            DecodedStates.Slot<S> slot,
             Kind<S, ?, ?, ?> kind,
             String id,
             byte[] stored,
             boolean deciding) {
         this.cache = cache;
-        this.slot = slot;
+
         this.kind = kind;
         this.id = id;
-        if (slot == null) {
-            this.value = kind.state(id, stored);
-            return;
-        }
-        slot.lock.lock();
         try {
-            this.value = find(stored, deciding);
+            this.value =
+                    stored.length < KEPT_BYTES_MIN
+                            ? kind.state(id, stored)
+                            : find(stored, deciding);
         } catch (Throwable e) {
             close();
             throw e;
@@ -56,10 +57,17 @@ final class DecodedState<S> implements AutoCloseable {
     }
 
     @SuppressWarnings("ReferenceEquality") // a group replaces its defaults when they change
-    private S find(byte[] stored, boolean deciding) {
+    private void lock() {
+        if (slot != null) return;
+        slot = cache.slot(kind, id);
+        slot.lock.lock();
         Object defaults = kind.states().defaults();
         if (slot.defaults != defaults) forget();
         slot.defaults = defaults;
+    }
+
+    private S find(byte[] stored, boolean deciding) {
+        lock();
         known =
                 has(slot.decided, stored)
                         ? slot.decided
@@ -85,14 +93,25 @@ final class DecodedState<S> implements AutoCloseable {
 
     /** See {@code Revisions.write}. */
     Encoded write(S changed, int revision, byte[] replaced) {
-        boolean inParts = known != null && revision == kind.states().last();
-        KnownJson<S> next = inParts ? known.next(changed).orElse(null) : null;
-        if (next == null) {
+        if (revision != kind.states().last()) {
             return new Encoded(kind.states().write(id, changed, revision, replaced), NO_COPIES);
         }
+        KnownJson<S> next = known == null ? null : known.next(changed).orElse(null);
+        if (next != null) {
+            keep(next);
+            return new Encoded(next.bytes(), next.copies());
+        }
+        Kind.Written<S> whole = kind.states().written(changed);
+        if (whole.json().length >= KEPT_BYTES_MIN) {
+            kind.states().known(whole.json(), whole.read()).ifPresent(this::keep);
+        }
+        return new Encoded(whole.json(), NO_COPIES);
+    }
+
+    private void keep(KnownJson<S> next) {
+        lock();
         slot.applied = slot.queried ? known : null;
         slot.decided = next;
-        return new Encoded(next.bytes(), next.copies());
     }
 
     /** Frees what the cache has of the entity. */

@@ -14,9 +14,6 @@ import java.util.concurrent.locks.ReentrantLock;
  * Thread-safe.
  */
 public final class DecodedStates implements NodeHeap.Borrower {
-    /** Decoding a smaller state costs less than keeping it. */
-    private static final int STATE_BYTES_MIN = 512;
-
     /** The objects of a typical state take three times as much heap as its JSON. */
     private static final int OBJECTS_PER_BYTE = 3;
 
@@ -65,15 +62,9 @@ public final class DecodedStates implements NodeHeap.Borrower {
         this.limitBytes = shareBytes;
     }
 
-    /** The state for one decision or query. Blocks while another thread uses that entity. */
-    <S> DecodedState<S> open(Kind<S, ?, ?, ?> kind, String id, byte[] stored, boolean deciding) {
-        Slot<S> slot = stored.length < STATE_BYTES_MIN ? null : slot(new Key(kind, id));
-        return new DecodedState<>(this, slot, kind, id, stored, deciding);
-    }
-
     @SuppressWarnings("unchecked") // the kind in the key has that type of state
-    private synchronized <S> Slot<S> slot(Key key) {
-        return (Slot<S>) slots.computeIfAbsent(key, Slot::new);
+    synchronized <S> Slot<S> slot(Kind<S, ?, ?, ?> kind, String id) {
+        return (Slot<S>) slots.computeIfAbsent(new Key(kind, id), Slot::new);
     }
 
     /** Counts what the slot holds, unless it has been evicted. The caller has its lock. */
@@ -92,11 +83,11 @@ public final class DecodedStates implements NodeHeap.Borrower {
         evict();
     }
 
-    /** The last state stays however large it is, so that one hot entity is always quick. */
+    /** A single state may always borrow, so that one hot entity stays quick. */
     private void evict() {
         if (bytes <= limitBytes) return;
         Iterator<Slot<?>> oldest = slots.values().iterator();
-        while (bytes > limitBytes && slots.size() > 1) {
+        while (bytes > (slots.size() > 1 ? limitBytes : bytesMax)) {
             bytes -= oldest.next().bytes;
             oldest.remove();
         }

@@ -144,7 +144,8 @@ public final class EntityMachine
             Kind<S, ?, ?, ?> kind, String id, EntityMap entities, boolean deciding) {
         EntityWrite write = new EntityWrite(entities, id);
         boolean logged = logsAllEvents.getAsBoolean();
-        DecodedState<S> state = decoded.open(kind, id, write.stored().state(), deciding);
+        DecodedState<S> state =
+                new DecodedState<>(decoded, kind, id, write.stored().state(), deciding);
         return new LoadedEntity<>(kind, write, state, logged, revision(kind));
     }
 
