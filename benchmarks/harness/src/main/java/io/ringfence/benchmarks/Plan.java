@@ -4,6 +4,7 @@ import io.ringfence.benchmarks.load.CommandTimes;
 import io.ringfence.benchmarks.load.FailoverTimes;
 import io.ringfence.benchmarks.load.Figure;
 import io.ringfence.benchmarks.load.Measurement;
+import io.ringfence.benchmarks.load.Site;
 import io.ringfence.benchmarks.load.Task;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ final class Plan {
     /** The kinds of measurement. Those from {@code COMMANDS} on apply only to Ringfence. */
     private enum Kind {
         WRITES,
+        MIXED,
         READS,
         IDLE,
         PAUSES,
@@ -60,8 +62,9 @@ final class Plan {
             description =
                     "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
                             + " ringfence-events, ringfence-sessions, ringfence-entities,"
-                            + " ringfence-partitions, ringfence-delayed, sharding,"
-                            + " sharding-passivation, jraft (default: ${DEFAULT-VALUE}).")
+                            + " ringfence-partitions, ringfence-accounts, ringfence-delayed,"
+                            + " sharding, sharding-passivation, sharding-accounts,"
+                            + " sharding-recovery, jraft (default: ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(
@@ -72,12 +75,14 @@ final class Plan {
             description =
                     "Of writes, reads (linearizable), idle (a node's CPU time a minute after its"
                         + " start), commands (what ./ringfence demo, bench write and get take);"
-                        + " default: all of these. Also sizes (writes, heap, backup and restart"
-                        + " with --keys and --value-bytes), wrk (writes of ringfence-client and of"
-                        + " wrk at the same node), delays (writes of ringfence-delayed with longer"
-                        + " round trips between the nodes), pauses (the time without writes after"
-                        + " kill -9 of each node, for sharding and entities), and failover (the"
-                        + " first write after kill -9 of the leader, and the number of elections).")
+                        + " default: all of these. Also mixed (writes to the first of"
+                        + " --value-bytes, beside eight writers to the last), sizes (writes, heap,"
+                        + " backup and restart with --keys and --value-bytes), wrk (writes of"
+                        + " ringfence-client and of wrk at the same node), delays (writes of"
+                        + " ringfence-delayed with longer round trips between the nodes), pauses"
+                        + " (the time without writes after kill -9 of each node, for sharding and"
+                        + " entities), and failover (the first write after kill -9 of the leader,"
+                        + " and the number of elections).")
     private List<String> figures;
 
     @Option(
@@ -126,7 +131,7 @@ final class Plan {
             names = "--interleave",
             paramLabel = "N",
             description =
-                    "For writes and reads on a machine whose speed changes: the systems of a round"
+                    "For writes, mixed and reads, if the machine's speed changes: a round's systems"
                             + " all run, and each load is measured N times, by turns. Those that"
                             + " wait take what idle servers take.")
     private int interleave;
@@ -173,10 +178,21 @@ final class Plan {
 
     @Option(
             names = "--value-bytes",
-            paramLabel = "B",
+            paramLabel = "LIST",
+            split = ",",
             defaultValue = "" + Task.USUAL_VALUE_BYTES,
-            description = "The size of each value (default: ${DEFAULT-VALUE}).")
-    private int valueBytes;
+            description =
+                    "The size of each value or account. Several sizes share the servers, and each"
+                            + " has its own keys (default: ${DEFAULT-VALUE}).")
+    private List<Integer> valueBytes;
+
+    @Option(
+            names = "--servers",
+            paramLabel = "N",
+            defaultValue = "" + Site.SERVERS,
+            description =
+                    "3, or 1 for the writes and reads of accounts (default: ${DEFAULT-VALUE}).")
+    private int servers;
 
     /**
      * All runs in order. Each round measures each figure for all systems in sequence.
@@ -191,17 +207,23 @@ final class Plan {
         require(warmUpSecondsMax >= 0, "--warm-up-seconds-max", "0 or more");
         require(seconds > 0, "--seconds", "1 or more");
         require(keys.stream().allMatch(n -> n > 0), "--keys", "1 or more");
-        require(valueBytes > 0, "--value-bytes", "1 or more");
+        require(valueBytes.stream().allMatch(n -> n > 0), "--value-bytes", "1 or more");
         require(kills > 0, "--kills", "1 or more");
         require(warmKills >= 0, "--warm-kills", "0 or more");
         require(jars.stream().allMatch(Files::isRegularFile), "--jars", "files that exist");
         List<Kind> kinds = figures.stream().map(Plan::kind).toList();
         require(interleave >= 0, "--interleave", "0 or more");
+        boolean onlyRequests = List.of(Kind.WRITES, Kind.MIXED, Kind.READS).containsAll(kinds);
         require(
-                interleave == 0 || List.of(Kind.WRITES, Kind.READS).containsAll(kinds),
+                onlyRequests || (interleave == 0 && valueBytes.size() == 1),
                 "--figures",
-                "of writes and reads with --interleave");
+                "of writes, mixed and reads with --interleave or several --value-bytes");
         List<Column> columns = columns(benchmarks.getParent());
+        boolean accounts = columns.stream().allMatch(column -> column.subject().hasAccounts());
+        require(
+                servers == Site.SERVERS || (servers == 1 && accounts && onlyRequests),
+                "--servers",
+                "3, or 1 for the writes and reads of accounts");
         List<Turn> turns = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             for (Kind kind : kinds) {
@@ -292,13 +314,16 @@ final class Plan {
                         seconds,
                         size,
                         valueBytes,
+                        servers,
                         directory);
         int each =
                 kind == Kind.WRK
                         ? 2 * Measurement.WRK_PAIRS * seconds
                         : Measurement.SETTLE_SECONDS + seconds;
         if (kind == Kind.DELAYS) each *= Measurement.ROUND_TRIPS.size();
-        int load = warmUpSeconds + periods.size() * each;
+        int load =
+                warmUpSeconds
+                        + periods.size() * each * (kind == Kind.MIXED ? 1 : valueBytes.size());
         int duration = kind == Kind.IDLE ? IDLE_SECONDS : START_SECONDS + load;
         duration += size / FILLED_PER_SECOND;
         if (kind == Kind.SIZES || kind == Kind.PAUSES) duration += OPERATE_SECONDS;
@@ -344,8 +369,8 @@ final class Plan {
                         () ->
                                 refusal(
                                         "--figures",
-                                        "of writes, reads, idle, commands, sizes, wrk, delays,"
-                                                + " pauses, failover"));
+                                        "of writes, mixed, reads, idle, commands, sizes, wrk,"
+                                                + " delays, pauses, failover"));
     }
 
     private static void require(boolean holds, String option, String wanted) {

@@ -15,9 +15,12 @@ enum Subject {
     RINGFENCE_SESSIONS("ringfence", "RingfenceSessionsPeer"),
     RINGFENCE_ENTITIES("ringfence", "RingfenceEntitiesPeer"),
     RINGFENCE_PARTITIONS("ringfence", "RingfencePartitionsPeer"),
+    RINGFENCE_ACCOUNTS("ringfence", "RingfenceAccountsPeer"),
     RINGFENCE_DELAYED("ringfence", "RingfenceDelayedPeer"),
     SHARDING("sharding", "ShardingPeer"),
     SHARDING_PASSIVATION("sharding", "ShardingPassivationPeer"),
+    SHARDING_ACCOUNTS("sharding", "ShardingAccountsPeer"),
+    SHARDING_RECOVERY("sharding", "ShardingRecoveryPeer"),
     JRAFT("jraft", "JraftPeer", "java.lang", "java.util");
 
     private final String module;
@@ -50,6 +53,10 @@ enum Subject {
     /** Whether it is a variant of {@link #RINGFENCE}, for which only requests are measured. */
     boolean isOnlyAnotherClient() {
         return isRingfence() && this != RINGFENCE;
+    }
+
+    boolean hasAccounts() {
+        return this == RINGFENCE_ACCOUNTS || this == SHARDING_ACCOUNTS || this == SHARDING_RECOVERY;
     }
 
     boolean isClientLibrary() {

@@ -53,7 +53,7 @@ public final class FailoverTimes {
 
     private FailoverTimes(Path jar, Path directory, int warmUpSeconds) throws IOException {
         this.nodes = new JarNodes(jar);
-        this.site = Site.make(directory, nodes.portsPerServer());
+        this.site = Site.make(directory, Site.SERVERS, nodes.portsPerServer());
         this.servers = new Servers(nodes, site);
         this.warmUpSeconds = warmUpSeconds;
     }

@@ -4,6 +4,8 @@ package io.ringfence.benchmarks.load;
 public enum Figure {
     /** Durable writes that cycle through the same keys. */
     WRITES,
+    /** Writes to keys of the first size, beside writers to keys of the last size. */
+    MIXED,
     /** Linearizable reads of keys that all have a value. */
     READS,
     /** The resource usage of an idle server. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,9 @@ public final class Measurement {
     /** The load before each period, which is not measured. */
     public static final int SETTLE_SECONDS = 1;
 
+    /** The writers beside which {@link Figure#MIXED} measures. */
+    private static final int LARGE_WRITERS = 8;
+
     private static final int FILL_OUTSTANDING = 512;
     private static final int EVENNESS_FROM_SECONDS = 60;
     private static final int BETWEEN_RESTARTS_SECONDS = 5;
@@ -54,12 +58,14 @@ public final class Measurement {
     /** A median would leave out the turns with the snapshots of a large state. */
     private final Map<String, ClosedLoop.Measured> totals = new LinkedHashMap<>();
 
+    private final Map<String, Duration> cpuTimes = new HashMap<>();
+
     private volatile boolean done;
 
     private Measurement(Task task) throws Exception {
         this.task = task;
         this.peer = (Peer) Class.forName(task.peer()).getDeclaredConstructor().newInstance();
-        this.site = Site.make(task.directory(), peer.portsPerServer());
+        this.site = Site.make(task.directory(), task.servers(), peer.portsPerServer());
         this.servers = new Servers(peer, site);
     }
 
@@ -101,12 +107,13 @@ public final class Measurement {
     /** Avoids the first server, which is usually the leader. */
     private void operate(Supplier<CompletableFuture<?>> request) throws Exception {
         OperatedPeer operated = (OperatedPeer) peer;
+        String what = task.about(task.valueBytes().get(0));
         double longest = 0;
         for (int i = 0; i < RESTARTS; i++) {
             ClosedLoop loop = ClosedLoop.start(request, FILL_OUTSTANDING);
             TimeUnit.SECONDS.sleep(BETWEEN_RESTARTS_SECONDS);
             loop.stop();
-            result(task.about() + "heap, MB", servers.liveHeapBytes(1) / 1e6);
+            result(what + "heap, MB", servers.liveHeapBytes(1) / 1e6);
             long begun = System.nanoTime();
             servers.restart(1);
             while (!operated.isReady(site, 1)) {
@@ -115,12 +122,12 @@ public final class Measurement {
             }
             double seconds = secondsSince(begun);
             longest = Math.max(longest, seconds);
-            result(task.about() + "restart, s", seconds);
+            result(what + "restart, s", seconds);
         }
-        result(task.about() + "longest restart, s", longest);
+        result(what + "longest restart, s", longest);
         long begun = System.nanoTime();
         operated.backup(site, site.directory().resolve("backup"));
-        result(task.about() + "backup, s", secondsSince(begun));
+        result(what + "backup, s", secondsSince(begun));
     }
 
     private static double secondsSince(long begun) {
@@ -129,31 +136,66 @@ public final class Measurement {
 
     private void load() throws Exception {
         try (Client client = connected()) {
-            RandomValues values = new RandomValues(task.valueBytes());
-            fill(client, values);
-            boolean reads = task.figure() == Figure.READS;
-            Supplier<CompletableFuture<?>> request =
-                    reads ? () -> client.get(anyKey()) : () -> client.put(anyKey(), values.next());
-            new WarmUp(servers, request, task).run();
+            Map<Integer, Supplier<CompletableFuture<?>>> requests = new LinkedHashMap<>();
+            for (int bytes : task.valueBytes()) requests.put(bytes, filled(client, bytes));
+            List<Load> periods = new ArrayList<>();
+            requests.forEach(
+                    (bytes, request) ->
+                            task.outstanding()
+                                    .forEach(
+                                            n ->
+                                                    periods.add(
+                                                            new Load(
+                                                                    task.about(bytes, n),
+                                                                    request,
+                                                                    n))));
+            new WarmUp(servers, periods.stream().distinct().toList(), task).run();
+            int first = task.valueBytes().get(0);
             if (task.figure() == Figure.PAUSES) {
-                new Pauses(servers, number -> client.put(key(number), values.next())).run();
+                RandomValues values = new RandomValues(first);
+                new Pauses(servers, number -> client.put(prefix(first) + number, values.next()))
+                        .run();
                 return;
             }
-            for (int outstanding : task.outstanding()) {
+            int measured =
+                    task.figure() == Figure.MIXED ? task.outstanding().size() : periods.size();
+            for (Load load : periods.subList(0, measured)) {
                 if (task.interleaved()) awaitTurn();
-                String what = task.about(outstanding);
-                if (task.figure() == Figure.WRK) besideWrk(request, outstanding);
-                else if (task.figure() == Figure.DELAYS) delayed(what, request, outstanding);
-                else measure(what + ": ", ClosedLoop.start(request, outstanding));
+                switch (task.figure()) {
+                    case WRK -> besideWrk(load.request(), load.outstanding());
+                    case DELAYS -> delayed(load.name(), load.request(), load.outstanding());
+                    case MIXED -> mixed(load, periods.get(periods.size() - 1).request());
+                    default -> measure(load.name() + ": ", load.start());
+                }
             }
-            if (task.interleaved()) awaitTurn();
             if (task.interleaved()) {
-                totals.forEach(
-                        (what, all) ->
-                                result(what + "a second, in all turns together", all.perSecond()));
+                awaitTurn();
+                totals.forEach(this::reportAllTurns);
             }
-            if (task.figure() == Figure.SIZES) operate(request);
+            if (task.figure() == Figure.SIZES) operate(requests.get(first));
         }
+    }
+
+    private void reportAllTurns(String what, ClosedLoop.Measured all) {
+        result(what + "a second, in all turns together", all.perSecond());
+        if (task.figure() == Figure.MIXED) return;
+        result(
+                what + "servers' CPU time for each, in all turns together, µs",
+                cpuTimes.get(what).toNanos() / 1e3 / all.done());
+    }
+
+    private void mixed(Load small, Supplier<CompletableFuture<?>> large)
+            throws InterruptedException {
+        int bytes = task.valueBytes().get(task.valueBytes().size() - 1);
+        String what =
+                "%s, beside %d writers of %,d bytes: "
+                        .formatted(small.name(), LARGE_WRITERS, bytes);
+        ClosedLoop writers = ClosedLoop.start(large, LARGE_WRITERS);
+        measure(what, small.start());
+        ClosedLoop.Measured beside = writers.measured();
+        writers.stop();
+        result(what + "large writes a second", beside.perSecond());
+        if (beside.failed() > 0) result(what + "large writes that failed", beside.failed());
     }
 
     private void delayed(String what, Supplier<CompletableFuture<?>> request, int outstanding)
@@ -218,7 +260,11 @@ public final class Measurement {
         result(what + "p50, ms", measured.p50Millis());
         result(what + "p99, ms", measured.p99Millis());
         result(what + "longest, ms", measured.longestMillis());
-        result(what + "servers' CPU time for each, µs", used.toNanos() / 1e3 / measured.done());
+        // The CPU time of a mixed load is mostly that of the other writers.
+        if (task.figure() != Figure.MIXED) {
+            result(what + "servers' CPU time for each, µs", used.toNanos() / 1e3 / measured.done());
+        }
+        cpuTimes.merge(what, used, Duration::plus);
         totals.merge(what, measured, ClosedLoop.Measured::plus);
         if (measured.failed() == 0) return;
         say("a request failed: " + loop.failure());
@@ -265,25 +311,34 @@ public final class Measurement {
         }
     }
 
+    /** Creates the keys of that size, and returns a request for a random one of them. */
+    private Supplier<CompletableFuture<?>> filled(Client client, int bytes) throws Exception {
+        RandomValues values = new RandomValues(bytes);
+        String prefix = prefix(bytes);
+        fill(client, prefix, values);
+        Supplier<String> key = () -> prefix + ThreadLocalRandom.current().nextInt(task.keys());
+        return task.figure() == Figure.READS
+                ? () -> client.get(key.get())
+                : () -> client.put(key.get(), values.next());
+    }
+
     /** Every key has a value before anything is measured. */
-    private void fill(Client client, RandomValues values) throws Exception {
+    private void fill(Client client, String prefix, RandomValues values) throws Exception {
         say("writing " + task.keys() + " keys");
-        if (peer.preload(client, task.keys(), values.next())) return;
+        if (task.valueBytes().size() == 1 && peer.preload(client, task.keys(), values.next())) {
+            return;
+        }
         List<CompletableFuture<?>> begun = new ArrayList<>();
         for (int key = 0; key < task.keys(); key++) {
-            begun.add(client.create(key(key), values.next()));
+            begun.add(client.create(prefix + key, values.next()));
             if (begun.size() < FILL_OUTSTANDING && key + 1 < task.keys()) continue;
             for (CompletableFuture<?> one : begun) one.get(30, TimeUnit.SECONDS);
             begun.clear();
         }
     }
 
-    private String anyKey() {
-        return key(ThreadLocalRandom.current().nextInt(task.keys()));
-    }
-
-    private static String key(int number) {
-        return "k" + number;
+    private String prefix(int bytes) {
+        return bytes == task.valueBytes().get(0) ? "k" : "k" + bytes + "-";
     }
 
     static void result(String name, double value) {

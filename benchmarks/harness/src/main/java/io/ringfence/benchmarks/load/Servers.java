@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The three server processes of one run, and whatever they started themselves. */
+/** The server processes of one run, and whatever they started themselves. */
 final class Servers implements AutoCloseable {
     private static final long STOP_SECONDS = 30;
 
@@ -27,7 +27,7 @@ final class Servers implements AutoCloseable {
 
     synchronized void start() throws IOException {
         if (closed) throw new IOException("the run was ended");
-        for (int i = 0; i < Site.SERVERS; i++) processes.add(start(i));
+        for (int i = 0; i < site.servers(); i++) processes.add(start(i));
     }
 
     /** Keeps the server's standard input open while this process runs; see {@link Tethered}. */

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Where the three servers of one run keep their data, and where they listen. */
+/** Where the servers of one run keep their data, and where they listen. */
 public final class Site {
+    /** The number of servers, unless a task names another. */
     public static final int SERVERS = 3;
+
     public static final String HOST = "127.0.0.1";
 
     private final Path directory;
@@ -25,12 +27,12 @@ public final class Site {
     }
 
     /** Recreates the directories, and finds free ports. */
-    static Site make(Path directory, int portsPerServer) throws IOException {
+    static Site make(Path directory, int servers, int portsPerServer) throws IOException {
         Directories.delete(directory);
-        for (int server = 0; server < SERVERS; server++) {
+        for (int server = 0; server < servers; server++) {
             Files.createDirectories(directory.resolve("server" + server));
         }
-        List<Integer> ports = freePorts(SERVERS * portsPerServer + 1);
+        List<Integer> ports = freePorts(servers * portsPerServer + 1);
         return new Site(directory.toRealPath(), ports, portsPerServer);
     }
 
@@ -50,6 +52,10 @@ public final class Site {
     /** Removes all that the servers wrote. */
     void delete() throws IOException {
         Directories.delete(directory);
+    }
+
+    public int servers() {
+        return (ports.size() - 1) / portsPerServer;
     }
 
     public Path directory() {
@@ -74,7 +80,7 @@ public final class Site {
 
     /** The addresses of all servers for one use, in order. */
     public List<String> addresses(int use) {
-        return IntStream.range(0, SERVERS).mapToObj(server -> address(server, use)).toList();
+        return IntStream.range(0, servers()).mapToObj(server -> address(server, use)).toList();
     }
 
     /** For a client that the servers connect to. */

@@ -2,12 +2,10 @@ package io.ringfence.benchmarks.load;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Loads a system until the compilers of its servers and of its client are quiet. */
@@ -24,15 +22,15 @@ final class WarmUp {
     private static final int FIRST_MINUTE_ROUNDS = 10;
 
     private final Servers servers;
-    private final Supplier<CompletableFuture<?>> request;
+    private final List<Load> loads;
     private final Task task;
 
-    /** What each number of outstanding requests has achieved so far. */
-    private final Map<Integer, ClosedLoop.Measured> totals = new TreeMap<>();
+    /** What each load has achieved so far. */
+    private final Map<String, ClosedLoop.Measured> totals = new LinkedHashMap<>();
 
-    WarmUp(Servers servers, Supplier<CompletableFuture<?>> request, Task task) {
+    WarmUp(Servers servers, List<Load> loads, Task task) {
         this.servers = servers;
-        this.request = request;
+        this.loads = loads;
         this.task = task;
     }
 
@@ -60,24 +58,23 @@ final class WarmUp {
                         .formatted(rounds * ROUND_MILLIS / 1_000, 100 * share));
     }
 
-    private void reportFirstMinute(int outstanding, ClosedLoop.Measured total) {
-        String what = task.about(outstanding) + ", first minute: ";
+    private void reportFirstMinute(String load, ClosedLoop.Measured total) {
+        String what = load + ", first minute: ";
         Measurement.result(what + "a second", total.perSecond());
         if (total.failed() > 0) Measurement.result(what + "failed", (double) total.failed());
     }
 
     /**
-     * Uses each number of outstanding requests, because each runs through other code. Returns the
-     * compilers' share of the CPU time.
+     * Uses each load, because each runs through other code. Returns the compilers' share of the CPU
+     * time.
      */
     private double round() throws InterruptedException {
-        List<Integer> loads = task.outstanding().stream().distinct().toList();
         Duration compiled = compilers(servers);
         Duration used = all(servers);
-        for (int outstanding : loads) {
-            ClosedLoop loop = ClosedLoop.start(request, outstanding);
+        for (Load load : loads) {
+            ClosedLoop loop = load.start();
             TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS / loads.size());
-            totals.merge(outstanding, loop.measured(), ClosedLoop.Measured::plus);
+            totals.merge(load.name(), loop.measured(), ClosedLoop.Measured::plus);
             loop.stop();
             if (loop.failure() != null) Measurement.say("a request failed: " + loop.failure());
         }

@@ -26,7 +26,7 @@ final class Wrk {
     Wrk(URI keys, Task task) throws IOException {
         this.keys = keys;
         this.script = task.directory().resolve("writes.lua");
-        Files.writeString(script, SCRIPT.formatted(task.valueBytes(), task.keys() - 1));
+        Files.writeString(script, SCRIPT.formatted(task.valueBytes().get(0), task.keys() - 1));
     }
 
     double writesPerSecond(int outstanding, int seconds) throws IOException, InterruptedException {

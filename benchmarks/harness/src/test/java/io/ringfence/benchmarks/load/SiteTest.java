@@ -14,7 +14,7 @@ class SiteTest {
 
     @Test
     void everyPortAndDirectoryIsThereOnce() throws IOException {
-        Site site = Site.make(root, 2);
+        Site site = Site.make(root, Site.SERVERS, 2);
         Set<Integer> ports = new HashSet<>(Set.of(site.clientPort()));
         for (int server = 0; server < Site.SERVERS; server++) {
             assertThat(site.directory(server)).isEmptyDirectory();

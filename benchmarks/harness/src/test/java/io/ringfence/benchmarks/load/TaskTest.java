@@ -20,7 +20,8 @@ class TaskTest {
                         90,
                         8,
                         10,
-                        100,
+                        List.of(100, 4_000),
+                        1,
                         Path.of("a b"));
         assertThat(Task.of(task.words().toArray(String[]::new))).isEqualTo(task);
     }

@@ -50,8 +50,7 @@ public final class Host {
 
     /** Takes its id, directory and address, the seed nodes, the application, and its number. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        int nodes = arguments[3].split(",", -1).length;
-        List<String> voters = IntStream.range(0, nodes).mapToObj(n -> "r" + n).toList();
+        List<String> voters = voters(arguments);
         Application application = Application.valueOf(arguments[4]);
         int count = Integer.parseInt(arguments[5]);
         if (application == Application.ENTITIES) {
@@ -66,6 +65,12 @@ public final class Host {
                             .toList(),
                     arguments);
         }
+    }
+
+    /** One for each seed node. */
+    static List<String> voters(String[] arguments) {
+        int nodes = arguments[3].split(",", -1).length;
+        return IntStream.range(0, nodes).mapToObj(n -> "r" + n).toList();
     }
 
     /** Takes the node's id, its directory, its address, and the seed nodes. */

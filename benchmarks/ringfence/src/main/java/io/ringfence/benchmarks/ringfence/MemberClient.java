@@ -68,7 +68,7 @@ record MemberClient<C, R>(
                         Site.HOST,
                         site.clientPort(),
                         site.address(0, RingfenceNodes.CLUSTER),
-                        site.address(1, RingfenceNodes.CLUSTER));
+                        site.address(Math.min(1, site.servers() - 1), RingfenceNodes.CLUSTER));
         return ActorSystem.create(
                 Behaviors.empty(),
                 "ringfence",

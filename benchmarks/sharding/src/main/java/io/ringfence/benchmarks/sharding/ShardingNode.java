@@ -43,6 +43,12 @@ public final class ShardingNode {
                 .init(
                         Entity.of(ValueEntity.TYPE, entity -> new ValueEntity(entity.getEntityId()))
                                 .withRole(SERVER));
+        ClusterSharding.get(system)
+                .init(
+                        Entity.of(
+                                        AccountEntity.TYPE,
+                                        entity -> new AccountEntity(entity.getEntityId()))
+                                .withRole(SERVER));
         return system;
     }
 }

@@ -31,10 +31,16 @@ public final class ShardingPassivationPeer extends ShardingPeer {
     @Override
     List<String> command(String... arguments) {
         List<String> options = new ArrayList<>(Tethered.quickOptions(HEAP_MEBIBYTES));
-        options.add(PASSIVATION + "strategy=limited");
-        options.add(PASSIVATION + "limited.active-entity-limit=" + ACTIVE_ENTITIES_PER_NODE);
-        options.add(PASSIVATION + "limited.replacement.policy=least-recently-used");
+        options.addAll(passivation(ACTIVE_ENTITIES_PER_NODE));
         return Tethered.javaWithOnly(options, ShardingNode.class, arguments);
+    }
+
+    /** The JVM options with which a node keeps that many entities active. */
+    static List<String> passivation(int active) {
+        return List.of(
+                PASSIVATION + "strategy=limited",
+                PASSIVATION + "limited.active-entity-limit=" + active,
+                PASSIVATION + "limited.replacement.policy=least-recently-used");
     }
 
     /** Copies the event of one entity to all others. */

@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
+import akka.cluster.sharding.typed.javadsl.EntityRef;
 import akka.japi.function.Function;
 import akka.persistence.jdbc.testkit.javadsl.SchemaUtils;
 import com.typesafe.config.Config;
@@ -25,9 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Three nodes that share one PostgreSQL, which is not replicated, and a client in their cluster.
- */
+/** Nodes that share one PostgreSQL, which is not replicated, and a client in their cluster. */
 public class ShardingPeer implements Peer {
     private static final String DATABASE = "akka-persistence-jdbc.shared-databases.shared.db.";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -83,6 +82,10 @@ public class ShardingPeer implements Peer {
                 Map.of(
                         "akka.cluster.seed-nodes",
                         seeds,
+                        // The servers and the client start together. With a minimum for the
+                        // role, a new coordinator would wait for a dead node.
+                        "akka.cluster.min-nr-of-members",
+                        site.servers() + 1,
                         DATABASE + "url",
                         database.jdbcUrl(),
                         DATABASE + "user",
@@ -95,33 +98,40 @@ public class ShardingPeer implements Peer {
     public Client connect(Site site) throws Exception {
         ActorSystem<Void> system = ShardingNode.start(site.clientPort(), "client", cluster);
         SchemaUtils.createIfNotExists(system).toCompletableFuture().get();
-        Client client = new Values(system, ClusterSharding.get(system));
+        Client client = client(system);
         client.get("first").get();
         return client;
+    }
+
+    Client client(ActorSystem<Void> system) {
+        return new Values(system, ClusterSharding.get(system));
+    }
+
+    /**
+     * Akka's own future runs callbacks in the common pool, which on two cores starts a thread for
+     * each.
+     */
+    static <C, R> CompletableFuture<?> ask(EntityRef<C> entity, Function<ActorRef<R>, C> command) {
+        return entity.ask(command, TIMEOUT)
+                .thenApplyAsync(reply -> reply, Runnable::run)
+                .toCompletableFuture();
     }
 
     private record Values(ActorSystem<Void> system, ClusterSharding sharding) implements Client {
         @Override
         public CompletableFuture<?> put(String key, byte[] value) {
             String text = new String(value, StandardCharsets.ISO_8859_1);
-            return this.<Done>ask(key, replyTo -> new ValueEntity.Put(text, replyTo));
+            return ShardingPeer.<ValueEntity.Command, Done>ask(
+                    entity(key), replyTo -> new ValueEntity.Put(text, replyTo));
         }
 
         @Override
         public CompletableFuture<?> get(String key) {
-            return ask(key, ValueEntity.Get::new);
+            return ask(entity(key), ValueEntity.Get::new);
         }
 
-        /**
-         * Akka's own future runs callbacks in the common pool, which on two cores starts a thread
-         * for each.
-         */
-        private <R> CompletableFuture<?> ask(
-                String key, Function<ActorRef<R>, ValueEntity.Command> command) {
-            return sharding.entityRefFor(ValueEntity.TYPE, key)
-                    .ask(command, TIMEOUT)
-                    .thenApplyAsync(reply -> reply, Runnable::run)
-                    .toCompletableFuture();
+        private EntityRef<ValueEntity.Command> entity(String key) {
+            return sharding.entityRefFor(ValueEntity.TYPE, key);
         }
 
         @Override
