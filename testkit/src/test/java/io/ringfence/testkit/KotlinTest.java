@@ -79,6 +79,11 @@ class KotlinTest {
     }
 
     @TestFactory
+    Stream<DynamicNode> largeEntities() throws ClassNotFoundException {
+        return checks(compiled, "LargeEntityChecks");
+    }
+
+    @TestFactory
     Stream<DynamicNode> entityChanges() throws ClassNotFoundException {
         return checks(compiled, "EntityChangeChecks");
     }
