@@ -87,6 +87,11 @@ final class DecodedState<S> implements AutoCloseable {
         return version != null && Arrays.equals(version.bytes(), stored) && version.isIntact();
     }
 
+    /** Whether another thread may change a part of that value in place after {@link #close}. */
+    boolean mayShare(Object result) {
+        return slot != null && KnownJson.isMutable(result);
+    }
+
     S value() {
         return value;
     }

@@ -146,7 +146,7 @@ public final class EntityMachine
         boolean logged = logsAllEvents.getAsBoolean();
         DecodedState<S> state =
                 new DecodedState<>(decoded, kind, id, write.stored().state(), deciding);
-        return new LoadedEntity<>(kind, write, state, logged, revision(kind));
+        return new LoadedEntity<>(kinds, kind, write, state, logged, revision(kind));
     }
 
     private int revision(Kind<?, ?, ?, ?> kind) {

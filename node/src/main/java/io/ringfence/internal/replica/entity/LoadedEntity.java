@@ -2,24 +2,28 @@ package io.ringfence.internal.replica.entity;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.Kinds;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.EntityEvent.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One entity during one query, or one decision, which it translates into a decision of the whole
  * partition.
  */
 final class LoadedEntity<S, C, E, R> implements AutoCloseable {
+    private final Kinds kinds;
     private final Kind<S, C, E, R> kind;
     private final String id;
     private final EntityWrite write;
@@ -34,6 +38,7 @@ final class LoadedEntity<S, C, E, R> implements AutoCloseable {
     private final int revision;
 
     LoadedEntity(
+            Kinds kinds,
             Kind<S, C, E, R> kind,
             EntityWrite write,
             DecodedState<S> decoded,
@@ -41,6 +46,7 @@ final class LoadedEntity<S, C, E, R> implements AutoCloseable {
             int revision) {
         this.revision = revision;
         this.logsAllEvents = logsAllEvents;
+        this.kinds = kinds;
         this.kind = kind;
         this.id = write.id();
         this.write = write;
@@ -89,7 +95,24 @@ final class LoadedEntity<S, C, E, R> implements AutoCloseable {
     }
 
     private EntityReply.Reply reply(R value) {
-        return new EntityReply.Reply(kind.name(), value);
+        EntityReply.Reply reply = new EntityReply.Reply(kind.name(), value);
+        if (!decoded.mayShare(value)) return reply;
+        return copy(reply, json -> (EntityReply.Reply) json.decodeReply(json.encodeReply(reply)));
+    }
+
+    private Object message(Object command) {
+        if (!decoded.mayShare(command)) return command;
+        return copy(command, json -> json.decodeCommand(json.encodeCommand(command)));
+    }
+
+    /** Replies and messages are encoded later, when another thread may have the cached state. */
+    private <T> T copy(T value, Function<Codec<Object, EntityReply>, T> readBack) {
+        try {
+            return readBack.apply(kinds.codec());
+        } catch (IllegalArgumentException e) {
+            // The later encoding fails in the same way, and reports it.
+            return value;
+        }
     }
 
     /** Applies the decision to the state and the timers. */
@@ -121,7 +144,7 @@ final class LoadedEntity<S, C, E, R> implements AutoCloseable {
     private Effects outgoing(Decision<?, ?> decision) {
         if (decision.effects().isEmpty()) return Effects.NONE;
         Effects effects = write.effects();
-        for (Object message : decision.effects().messages()) effects = effects.send(message);
+        for (Object each : decision.effects().messages()) effects = effects.send(message(each));
         if (decision.events().isEmpty()) return effects;
         for (String outbox : decision.effects().outboxes()) effects = effects.publish(outbox);
         return effects;

@@ -33,10 +33,15 @@ class DecodedStatesTest {
         WRITE,
         SCRIBBLE_AND_FAIL,
         SCRIBBLE,
-        READ
+        READ,
+        SEND
     }
 
-    record Command(String key, Action action) {}
+    record Command(String key, Action action, List<String> words) {
+        Command(String key, Action action) {
+            this(key, action, List.of());
+        }
+    }
 
     /** Changes its state in place, and replies with the words of the first page. */
     static final class Diary implements Entity<List<Page>, Command, Action, List<String>> {
@@ -62,9 +67,12 @@ class DecodedStatesTest {
                 return Decision.persist(command.action(), List.of());
             }
             List<String> first = pages.get(0).words();
+            if (command.action() == Action.SEND) {
+                return send(new Command("b", Action.OPEN, first)).reply(first);
+            }
             if (command.action() != Action.READ) first.add("scribble");
             if (command.action() == Action.SCRIBBLE_AND_FAIL) throw new IllegalStateException("no");
-            return Decision.reply(List.copyOf(first));
+            return Decision.reply(first);
         }
 
         @Override
@@ -118,6 +126,22 @@ class DecodedStatesTest {
         submit("a", Action.WRITE);
 
         assertThat(query(entities, Action.READ)).isEqualTo(List.of("dear", "more", "more", "more"));
+    }
+
+    /** Replies and messages are encoded while another thread may have the state. */
+    @Test
+    void aLaterChangeInPlaceReachesNoReplyAndNoMessage() {
+        submit("a", Action.OPEN);
+        Object read = query(entities, Action.READ);
+        submit("a", Action.WRITE);
+        var sent = machine.decide(entities, NOW, new Command("a", Action.SEND));
+        query(entities, Action.SCRIBBLE);
+
+        List<String> written = List.of("dear", "more");
+        assertThat(read).isEqualTo(List.of("dear"));
+        assertThat(sent.reply()).isEqualTo(new EntityReply.Reply("diary", written));
+        assertThat(sent.effects().messages())
+                .containsExactly(new Command("b", Action.OPEN, written));
     }
 
     @Test
