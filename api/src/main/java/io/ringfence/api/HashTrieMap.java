@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.pcollections.AbstractUnmodifiableMap;
 import org.pcollections.PMap;
 import scala.Option;
@@ -46,6 +47,11 @@ public final class HashTrieMap<K, V> extends AbstractUnmodifiableMap<K, V> imple
     private static Object stored(Object key) {
         boolean number = key instanceof Number || key instanceof Character;
         return number && !(key instanceof Long) ? new Exact(key) : key;
+    }
+
+    @SuppressWarnings("unchecked") // plus has stored a K
+    private K given(Object stored) {
+        return (K) (stored instanceof Exact exact ? exact.key() : stored);
     }
 
     @Override
@@ -96,6 +102,15 @@ public final class HashTrieMap<K, V> extends AbstractUnmodifiableMap<K, V> imple
     }
 
     @Override
+    public void forEach(BiConsumer<? super K, ? super V> action) {
+        trie.foreachEntry(
+                (key, value) -> {
+                    action.accept(given(key), value);
+                    return null;
+                });
+    }
+
+    @Override
     public Set<Map.Entry<K, V>> entrySet() {
         return new AbstractSet<>() {
             @Override
@@ -119,12 +134,9 @@ public final class HashTrieMap<K, V> extends AbstractUnmodifiableMap<K, V> imple
             }
 
             @Override
-            @SuppressWarnings("unchecked") // plus has stored a K
             public Map.Entry<K, V> next() {
                 Tuple2<Object, V> pair = pairs.next();
-                return new SimpleImmutableEntry<>(
-                        (K) (pair._1() instanceof Exact exact ? exact.key() : pair._1()),
-                        pair._2());
+                return new SimpleImmutableEntry<>(given(pair._1()), pair._2());
             }
         };
     }

@@ -47,7 +47,7 @@ final class CanonicalOrder {
         int step = container instanceof Map ? 2 : 1;
         int[] unknown = new int[items.length / step];
         Arrays.fill(unknown, -1);
-        return view(items, step, sort(items, sortingRule(items, step), unknown));
+        return view(items, step, sort(items, sortingRule(items, step, unknown), unknown));
     }
 
     /** A map or a list of the elements at those positions among the {@link Witness#itemsOf}. */
@@ -66,14 +66,21 @@ final class CanonicalOrder {
         return keepsOrder || size < 2 || Order.isDefined(container);
     }
 
-    Rule ruleFor(Object container, Object[] items) {
-        return hasOwn(container) ? Rule.OWN : sortingRule(items, container instanceof Map ? 2 : 1);
+    /** The ranks are as for {@link #sort}, from a sorting in the natural order. */
+    Rule ruleFor(Object container, Object[] items, int[] ranks) {
+        return hasOwn(container)
+                ? Rule.OWN
+                : sortingRule(items, container instanceof Map ? 2 : 1, ranks);
     }
 
-    private static Rule sortingRule(Object[] items, int step) {
+    private static Rule sortingRule(Object[] items, int step, int[] ranks) {
         Class<?> common = null;
-        for (int i = 0; i < items.length; i += step) {
-            Object key = items[i];
+        boolean ranked = false;
+        for (int i = 0; i < ranks.length; i++) {
+            // The ranked keys have one class.
+            if (ranks[i] >= 0 && ranked) continue;
+            ranked |= ranks[i] >= 0;
+            Object key = items[i * step];
             if (key != null && key.getClass() == common) continue;
             if (!(key instanceof Comparable)) return Rule.BY_TEXT;
             Class<?> type = key instanceof Enum<?> e ? e.getDeclaringClass() : key.getClass();

@@ -83,7 +83,8 @@ final class Draft implements ContainerReader.Sink {
         Object[] own = Witness.itemsOf(written);
         this.base = same != null ? same : likeliest(bases, own);
         int[] found = base == null ? noneOf(own) : unchanged(base.span(), own);
-        this.order = sorter.ruleFor(written, own);
+        boolean natural = base != null && base.span().order() == CanonicalOrder.Rule.NATURAL;
+        this.order = sorter.ruleFor(written, own, natural ? found : noneOf(own));
         if (order == CanonicalOrder.Rule.OWN) {
             this.iterated = null;
             this.items = own;
@@ -134,9 +135,9 @@ final class Draft implements ContainerReader.Sink {
         for (int i = 0; i < found.length; i++) {
             if (found[i] < 0) continue;
             Witness witness = old.witnesses() == null ? null : old.witnesses()[found[i]];
-            if (witness != null && (kept.get(found[i]) || !Witness.isIntact(witness))) {
-                found[i] = -1;
-            } else kept.set(found[i]);
+            boolean usable = witness == null || (!kept.get(found[i]) && Witness.isIntact(witness));
+            if (usable) kept.set(found[i]);
+            else found[i] = -1;
         }
         if (old.nested() == null) return found;
         for (int i = kept.nextClearBit(0); i < old.size(); i = kept.nextClearBit(i + 1)) {

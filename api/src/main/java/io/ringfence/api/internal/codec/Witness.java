@@ -4,6 +4,7 @@ import io.ringfence.api.internal.values.Fields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -33,12 +34,20 @@ final class Witness {
     /** Null if only its parts can change. */
     private final Object subject;
 
+    /** Those whose values the copy has; null for a container. */
+    private final Field[] fields;
+
     private final Object copy;
 
     /** May be null, and may contain nulls. */
     private final Witness[] parts;
 
     private Witness(Object subject, Object copy, Witness[] parts) {
+        this(subject, null, copy, parts);
+    }
+
+    private Witness(Object subject, Field[] fields, Object copy, Witness[] parts) {
+        this.fields = fields;
         this.subject = subject;
         this.copy = copy;
         this.parts = parts;
@@ -92,7 +101,7 @@ final class Witness {
         if (type.variable().length == 0) return all(parts);
         Object[] values = new Object[type.variable().length];
         for (int i = 0; i < values.length; i++) values[i] = Fields.get(type.variable()[i], value);
-        return new Witness(value, values, parts);
+        return new Witness(value, type.variable(), values, parts);
     }
 
     /** For a container that has those items, which have those witnesses. */
@@ -128,11 +137,12 @@ final class Witness {
         if (container instanceof Object[] elements) return elements.clone();
         Map<?, ?> map = (Map<?, ?>) container;
         Object[] items = new Object[2 * map.size()];
-        int at = 0;
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
-            items[at++] = entry.getKey();
-            items[at++] = entry.getValue();
-        }
+        int[] at = {0};
+        map.forEach(
+                (key, value) -> {
+                    items[at[0]++] = key;
+                    items[at[0]++] = value;
+                });
         return items;
     }
 
@@ -143,9 +153,20 @@ final class Witness {
             for (int i = 0; i < items.length; i++) if (list.get(i) != items[i]) return false;
             return true;
         }
-        Object[] now = itemsOf(container);
-        if (now.length != items.length) return false;
-        for (int i = 0; i < items.length; i++) if (now[i] != items[i]) return false;
+        int at = 0;
+        if (container instanceof Map<?, ?> map) {
+            if (2 * map.size() != items.length) return false;
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                if (entry.getKey() != items[at++] || entry.getValue() != items[at++]) return false;
+            }
+            return true;
+        }
+        Collection<?> elements =
+                container instanceof Object[] array
+                        ? Arrays.asList(array)
+                        : (Collection<?>) container;
+        if (elements.size() != items.length) return false;
+        for (Object each : elements) if (each != items[at++]) return false;
         return true;
     }
 
@@ -160,9 +181,7 @@ final class Witness {
     /** Whether the subject itself is unchanged. */
     boolean matchesCopy() {
         if (!(copy instanceof Object[] values)) return Objects.deepEquals(subject, copy);
-        if (subject instanceof ArrayList) return holds(subject, values);
-        Field[] fields = Mutability.of(subject.getClass()).variable();
-        if (fields.length == 0) return holds(subject, values);
+        if (fields == null) return holds(subject, values);
         for (int i = 0; i < fields.length; i++) {
             Object now = Fields.get(fields[i], subject);
             boolean same =

@@ -68,10 +68,9 @@ final class DecodedState<S> implements AutoCloseable {
 
     private S find(byte[] stored, boolean deciding) {
         lock();
-        known =
-                has(slot.decided, stored)
-                        ? slot.decided
-                        : has(slot.applied, stored) ? slot.applied : null;
+        known = has(slot.decided, stored, slot.untouched) ? slot.decided : null;
+        if (known == null && has(slot.applied, stored, false)) known = slot.applied;
+        slot.untouched = false;
         S state = known == null ? kind.state(id, stored) : known.value();
         if (known == null) {
             known = kind.states().known(stored, state).orElse(null);
@@ -83,8 +82,10 @@ final class DecodedState<S> implements AutoCloseable {
         return state;
     }
 
-    private static boolean has(KnownJson<?> version, byte[] stored) {
-        return version != null && Arrays.equals(version.bytes(), stored) && version.isIntact();
+    private static boolean has(KnownJson<?> version, byte[] stored, boolean untouched) {
+        return version != null
+                && Arrays.equals(version.bytes(), stored)
+                && (untouched || version.isIntact());
     }
 
     /** Whether another thread may change a part of that value in place after {@link #close}. */
@@ -117,6 +118,14 @@ final class DecodedState<S> implements AutoCloseable {
         lock();
         slot.applied = slot.queried ? known : null;
         slot.decided = next;
+        slot.untouched = true;
+    }
+
+    /**
+     * Call it before the user's code gets the changed state, which shares parts with the kept one.
+     */
+    void touch() {
+        if (slot != null) slot.untouched = false;
     }
 
     /** Frees what the cache has of the entity. */

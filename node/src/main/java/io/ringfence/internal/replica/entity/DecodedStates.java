@@ -33,6 +33,9 @@ public final class DecodedStates implements NodeHeap.Borrower {
 
         boolean queried;
 
+        /** Whether no code of the user has had the decided state, or a part of it. */
+        boolean untouched;
+
         /** Both were decoded with these: see {@code Revisions.defaults}. */
         Object defaults;
 

@@ -57,6 +57,7 @@ final class LoadedEntity<S, C, E, R> implements AutoCloseable {
     Decision<EntityEvent, EntityReply> decide(Context context, Object command) {
         Decision<E, R> decision = kind.entity().decide(state, context, kind.command(command));
         List<EntityEvent> events = written(requireNonNull(decision, "decide returned null"), 0);
+        if (decision.reply() == null && !decision.effects().equals(Effects.NONE)) decoded.touch();
         return outgoing(decision).persistAll(events, reply(decision.replyFrom(state)));
     }
 

@@ -32,8 +32,10 @@ class DecodedStatesTest {
         OPEN,
         WRITE,
         SCRIBBLE_AND_FAIL,
+        WRITE_AND_SCRIBBLE,
         SCRIBBLE,
         READ,
+        READ_SECOND,
         SEND
     }
 
@@ -66,11 +68,19 @@ class DecodedStatesTest {
             if (command.action() == Action.OPEN || command.action() == Action.WRITE) {
                 return Decision.persist(command.action(), List.of());
             }
-            List<String> first = pages.get(0).words();
+            if (command.action() == Action.WRITE_AND_SCRIBBLE) {
+                return Decision.persistThenReply(
+                        Action.WRITE,
+                        (List<Page> after) -> {
+                            after.get(1).words().add("scribble");
+                            return List.of();
+                        });
+            }
+            List<String> first = pages.get(command.action() == Action.READ_SECOND ? 1 : 0).words();
+            if (command.action().name().startsWith("SCRIBBLE")) first.add("scribble");
             if (command.action() == Action.SEND) {
                 return send(new Command("b", Action.OPEN, first)).reply(first);
             }
-            if (command.action() != Action.READ) first.add("scribble");
             if (command.action() == Action.SCRIBBLE_AND_FAIL) throw new IllegalStateException("no");
             return Decision.reply(first);
         }
@@ -142,6 +152,15 @@ class DecodedStatesTest {
         assertThat(sent.reply()).isEqualTo(new EntityReply.Reply("diary", written));
         assertThat(sent.effects().messages())
                 .containsExactly(new Command("b", Action.OPEN, written));
+    }
+
+    @Test
+    void whatAReplyChangesInPlaceIsLost() {
+        submit("a", Action.OPEN);
+        submit("a", Action.WRITE_AND_SCRIBBLE);
+        submit("a", Action.WRITE);
+
+        assertThat(query(entities, Action.READ_SECOND)).isEqualTo(List.of("dear"));
     }
 
     @Test
