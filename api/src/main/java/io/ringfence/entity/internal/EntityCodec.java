@@ -132,6 +132,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
                     encodeReply(both.reply()));
         }
         EntityReply.Reply decided = (EntityReply.Reply) reply;
+        if (decided.json != null) return object(decided.kind(), decided.json);
         return object(decided.kind(), kinds.named(decided.kind()).encodeReply(decided.value()));
     }
 

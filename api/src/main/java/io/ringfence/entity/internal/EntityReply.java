@@ -1,11 +1,53 @@
 package io.ringfence.entity.internal;
 
 import java.util.List;
+import java.util.Objects;
 
 /** A reply of the adapter, or a change. */
 public sealed interface EntityReply {
     /** The reply of a decision. */
-    record Reply(String kind, Object value) implements EntityReply {}
+    final class Reply implements EntityReply {
+        private final String kind;
+        private final Object value;
+
+        /** That of the value; null unless it has been encoded. */
+        final transient byte[] json;
+
+        public Reply(String kind, Object value) {
+            this(kind, value, null);
+        }
+
+        Reply(String kind, Object value, byte[] json) {
+            this.kind = kind;
+            this.value = value;
+            this.json = json;
+        }
+
+        public String kind() {
+            return kind;
+        }
+
+        public Object value() {
+            return value;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Reply that
+                    && kind.equals(that.kind)
+                    && Objects.equals(value, that.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(kind, value);
+        }
+
+        @Override
+        public String toString() {
+            return "Reply[kind=" + kind + ", value=" + value + "]";
+        }
+    }
 
     /**
      * The state of an entity, which a client decodes with {@link Kind#received}.

@@ -122,6 +122,12 @@ public final class Kind<S, C, E, R> {
         return replies ? commands.encodeReply((R) reply) : NO_REPLY;
     }
 
+    /** A reply that is already encoded, and whose value shares nothing with the given one. */
+    public EntityReply.Reply detached(R reply) {
+        byte[] json = encodeReply(reply);
+        return new EntityReply.Reply(name, decodeReply(json), json);
+    }
+
     R decodeReply(byte[] json) {
         return replies && !Arrays.equals(json, NO_REPLY) ? commands.decodeReply(json) : null;
     }

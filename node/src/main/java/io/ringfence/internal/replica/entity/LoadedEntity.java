@@ -16,7 +16,7 @@ import io.ringfence.internal.replica.entity.EntityEvent.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One entity during one query, or one decision, which it translates into a decision of the whole
@@ -97,19 +97,19 @@ final class LoadedEntity<S, C, E, R> implements AutoCloseable {
 
     private EntityReply.Reply reply(R value) {
         EntityReply.Reply reply = new EntityReply.Reply(kind.name(), value);
-        if (!decoded.mayShare(value)) return reply;
-        return copy(reply, json -> (EntityReply.Reply) json.decodeReply(json.encodeReply(reply)));
+        return decoded.mayShare(value) ? copy(reply, () -> kind.detached(value)) : reply;
     }
 
     private Object message(Object command) {
         if (!decoded.mayShare(command)) return command;
-        return copy(command, json -> json.decodeCommand(json.encodeCommand(command)));
+        Codec<Object, EntityReply> json = kinds.codec();
+        return copy(command, () -> json.decodeCommand(json.encodeCommand(command)));
     }
 
     /** Replies and messages are encoded later, when another thread may have the cached state. */
-    private <T> T copy(T value, Function<Codec<Object, EntityReply>, T> readBack) {
+    private static <T> T copy(T value, Supplier<T> readBack) {
         try {
-            return readBack.apply(kinds.codec());
+            return readBack.get();
         } catch (IllegalArgumentException e) {
             // The later encoding fails in the same way, and reports it.
             return value;
