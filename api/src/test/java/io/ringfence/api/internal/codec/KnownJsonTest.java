@@ -144,6 +144,16 @@ class KnownJsonTest {
         }
     }
 
+    @Test
+    void aMutableElementThatOccursTwiceIsReadBackAsTwoObjects() {
+        KnownJson<Shelf> known = known(new Shelf(many(any -> new Box())));
+        known.value().boxes().add(known.value().boxes().get(0));
+
+        List<Box> boxes = next(known, UnaryOperator.identity()).value().boxes();
+
+        assertThat(boxes.get(SIZE)).isNotSameAs(boxes.get(0));
+    }
+
     record Numbers(List<Object> all) {}
 
     @Test
