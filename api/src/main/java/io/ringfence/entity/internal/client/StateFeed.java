@@ -2,7 +2,6 @@ package io.ringfence.entity.internal.client;
 
 import akka.NotUsed;
 import akka.japi.Pair;
-import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
@@ -40,8 +39,14 @@ record StateFeed<S>(
     /** How long the request of a cancelled stream may remain. */
     private static final Duration STREAM_WAIT = Duration.ofSeconds(5);
 
-    /** How many states a stream holds for its consumer, besides those of one response. */
-    private static final int READ_AHEAD_STATES = 256;
+    /** How much a stream gathers for a busy consumer, besides the states of one response. */
+    private static final long READ_AHEAD_BYTES = 4 << 20;
+
+    /** What a state counts beside its JSON, so that a stream gathers at most 256 states. */
+    private static final long STATE_BYTES = READ_AHEAD_BYTES / 256;
+
+    /** The states of one response, or its failure. */
+    private record Part<S>(List<Supplier<Change<S>>> states, long bytes) {}
 
     /** The current state as the only change. */
     CompletionStage<Outcome<Changes<S>>> read(Consistency consistency, Duration within) {
@@ -64,6 +69,10 @@ record StateFeed<S>(
 
     /** The start of the feed at the entry of a read, or of an awaited command. */
     Outcome<Changes<S>> startingAt(Outcome<EntityReply> outcome) {
+        return decoded(first(outcome), this::states);
+    }
+
+    private static Outcome<Changes<EntityReply>> first(Outcome<EntityReply> outcome) {
         if (!(outcome instanceof Outcome.Done<EntityReply> done)) return Requester.notDone(outcome);
         Index index = done.at().index();
         EntityReply result =
@@ -72,18 +81,22 @@ record StateFeed<S>(
                 result instanceof EntityReply.State
                         ? new Changes<>(List.of(new Change<>(done.at(), result)), index.next())
                         : new Changes<>(List.of(), index);
-        return decoded(done.map(reply -> first), this::states);
+        return done.map(reply -> first);
     }
 
     /** The next states from that position on. There are none while the group cannot be reached. */
     CompletionStage<Outcome<Changes<S>>> next(Index position, Deadline deadline) {
-        if (!position.equals(CURRENT)) {
-            return polls.changes(id, position, deadline)
-                    .thenApply(outcome -> decoded(outcome, this::states));
-        }
-        Outcome<Changes<S>> none =
+        return received(position, deadline).thenApply(outcome -> decoded(outcome, this::states));
+    }
+
+    private CompletionStage<Outcome<Changes<EntityReply>>> received(
+            Index position, Deadline deadline) {
+        if (!position.equals(CURRENT)) return polls.changes(id, position, deadline);
+        Outcome<Changes<EntityReply>> none =
                 new Outcome.Done<>(new Changes<>(List.of(), CURRENT), EntryId.ZERO);
-        return read(Consistency.LINEARIZABLE, deadline.left())
+        return partitions
+                .query(new EntityQuery.Read(id), Consistency.LINEARIZABLE, deadline.left())
+                .thenApply(StateFeed::first)
                 .thenCompose(
                         outcome ->
                                 polls.isTemporary(outcome)
@@ -97,34 +110,52 @@ record StateFeed<S>(
      */
     Source<Change<S>, NotUsed> stream() {
         return Source.unfoldAsync(Optional.of(CURRENT), this::step)
+                .batchWeighted(
+                        READ_AHEAD_BYTES,
+                        Part::bytes,
+                        first -> new ArrayList<>(first.states()),
+                        (all, next) -> {
+                            all.addAll(next.states());
+                            return all;
+                        })
                 .mapConcat(states -> states)
-                .buffer(READ_AHEAD_STATES, OverflowStrategy.backpressure())
                 .async()
                 .map(Supplier::get);
     }
 
     /** The position is empty after a failure. */
-    private CompletionStage<Optional<Pair<Optional<Index>, List<Supplier<Change<S>>>>>> step(
+    private CompletionStage<Optional<Pair<Optional<Index>, Part<S>>>> step(
             Optional<Index> position) {
         if (position.isEmpty()) return CompletableFuture.completedFuture(Optional.empty());
-        return next(position.get(), Deadline.after(STREAM_WAIT)).thenApply(this::elements);
+        return received(position.get(), Deadline.after(STREAM_WAIT)).thenApply(this::elements);
     }
 
-    private Optional<Pair<Optional<Index>, List<Supplier<Change<S>>>>> elements(
-            Outcome<Changes<S>> outcome) {
+    private Optional<Pair<Optional<Index>, Part<S>>> elements(
+            Outcome<Changes<EntityReply>> received) {
+        Outcome<Changes<S>> outcome = decoded(received, this::states);
         if (outcome instanceof Outcome.Done<Changes<S>> done) {
             List<Supplier<Change<S>>> states =
                     done.result().changes().stream()
                             .<Supplier<Change<S>>>map(each -> () -> each)
                             .toList();
-            return Optional.of(Pair.create(Optional.of(done.result().next()), states));
+            long bytes =
+                    received.orElseThrow().changes().stream()
+                            .mapToLong(
+                                    each ->
+                                            STATE_BYTES
+                                                    + ((EntityReply.State) each.what())
+                                                            .json()
+                                                            .length)
+                            .sum();
+            return Optional.of(
+                    Pair.create(Optional.of(done.result().next()), new Part<>(states, bytes)));
         }
         if (polls.isStopped()) return Optional.empty();
         Supplier<Change<S>> failure =
                 () -> {
                     throw new WatchEnded(rejectionOf(outcome));
                 };
-        return Optional.of(Pair.create(Optional.empty(), List.of(failure)));
+        return Optional.of(Pair.create(Optional.empty(), new Part<>(List.of(failure), 0)));
     }
 
     /** A read is {@code Unknown} only if its response is malformed. */
