@@ -3,7 +3,6 @@ package io.ringfence.entities;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.entity.Entity;
-import java.util.SplittableRandom;
 
 /** An entity whose small commands choose the sizes of its state, its event and its reply. */
 public final class Crate implements Entity<String, Crate.Command, Crate.Filled, String> {
@@ -12,6 +11,8 @@ public final class Crate implements Entity<String, Crate.Command, Crate.Filled, 
 
     /** The most that a reply may have beside the JSON around it. */
     public static final int REPLY_MAX = LIMIT - "{\"crate\":\"\"}".length();
+
+    private static final String LETTERS = Notes.text(2 * LIMIT);
 
     public sealed interface Command {
         String id();
@@ -38,10 +39,8 @@ public final class Crate implements Entity<String, Crate.Command, Crate.Filled, 
         return letters(bytes - 2);
     }
 
-    public static String letters(int count) {
-        StringBuilder text = new StringBuilder(count);
-        new SplittableRandom(count).ints(count, 'a', 'z' + 1).forEach(text::appendCodePoint);
-        return text.toString();
+    private static String letters(int count) {
+        return LETTERS.substring(0, count);
     }
 
     @Override

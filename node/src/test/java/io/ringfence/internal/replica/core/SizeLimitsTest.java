@@ -93,7 +93,7 @@ class SizeLimitsTest {
 
         assertThat(refusal(new Fill("a", LIMIT - 1))).isEmpty();
         assertThat(refusal(new Fill("a", LIMIT))).contains("the limit is 307200 bytes");
-        assertThat(refusal(new Crate.Scrap("a", 4 * LIMIT))).isEmpty();
+        assertThat(refusal(new Crate.Scrap("a", 2 * LIMIT))).isEmpty();
         assertThat(state.get("crate/a")).isNull();
     }
 

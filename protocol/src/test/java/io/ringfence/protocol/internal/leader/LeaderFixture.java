@@ -17,6 +17,10 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.internal.Founding;
+import io.ringfence.protocol.internal.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.PendingEffects;
+import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Log;
 import io.ringfence.protocol.internal.log.SnapshotSkipping;
@@ -28,6 +32,8 @@ import io.ringfence.protocol.internal.message.Message;
 import io.ringfence.protocol.internal.message.Report;
 import io.ringfence.protocol.internal.message.Response;
 import io.ringfence.protocol.internal.replica.SafetyRules;
+import io.ringfence.protocol.internal.session.DecidingState;
+import io.ringfence.protocol.internal.session.Sessions;
 import io.ringfence.protocol.internal.values.Follower;
 import io.ringfence.protocol.internal.values.LeaderId;
 import io.ringfence.protocol.internal.values.LeaderPhase;
@@ -104,6 +110,27 @@ public final class LeaderFixture {
         state =
                 LeaderStateBuilder.builder(state)
                         .seat(new LeaderState.Seat(state.seat().roster(), R1, wide))
+                        .build();
+        return this;
+    }
+
+    /** The next decisions become entries of that size, however small their commands are. */
+    LeaderFixture withEntriesOf(int bytes) {
+        DecidingState.Decider<String> large =
+                (none, command, version) ->
+                        new EncodedDecision<>(
+                                List.of(Payload.wrap(new byte[bytes])),
+                                Payload.EMPTY,
+                                Optional.empty(),
+                                none,
+                                List.of(),
+                                EntryEffects.NONE);
+        var ahead =
+                new DecidingState<>(
+                        large, "", Sessions.NONE, Feature.HIGHEST_FORMAT, PendingEffects.NONE, 0);
+        state =
+                LeaderStateBuilder.builder(state)
+                        .replication(Optional.of(replication().with(ahead)))
                         .build();
         return this;
     }

@@ -70,6 +70,19 @@ class LeaderWindowTest {
         assertThat(leader.progress(R2).inFlight()).hasSize(2);
     }
 
+    /** The window has 4 batches of 2,048 bytes, and the replica writes the first append. */
+    @Test
+    void entriesThatAreLargerThanABatchFillTheWindowByTheirBytes() {
+        leader.withWindow(4).withEntriesOf(4_100);
+        for (int request = 1; request <= 4; request++) {
+            leader.propose(request).acknowledged(R1, 2 + request).acknowledged(R3, 2 + request);
+        }
+        assertThat(leader.progress(R2).inFlight()).hasSize(3);
+
+        leader.acknowledged(R2, 3);
+        assertThat(appends(R2)).hasSize(1);
+    }
+
     @Test
     void proposalsOfOneStepAreSentTogether() {
         leader.proposeAll(1, 2, 3);
