@@ -91,8 +91,24 @@ class DocumentedCodeTest {
             import java.util.Optional;
             import java.util.concurrent.CompletionStage;
             import java.util.function.Function;
+            import java.util.stream.Stream;
             import org.junit.jupiter.api.Test;
             import org.junit.jupiter.api.io.TempDir;
+            """;
+
+    /** Runs the manual's example of how to split an entity. */
+    private static final String SPLIT =
+            """
+            class Split {
+                static void run() {
+                    var run = MachineRun.entities(new Page());
+                    for (long n : List.of(0, 999, 1_000, 2_000, 10_000)) {
+                        run.submit(Page.class, new Page.Post("ann", n, n));
+                    }
+                    var pages = run.scan(Page.class, "ann/", "", 9).values();
+                    assertEquals("[[0, 999], [1000], [2000], [10000]]", pages.toString());
+                }
+            }
             """;
 
     /** What statements stand in, with what the text before them explains. */
@@ -143,7 +159,7 @@ class DocumentedCodeTest {
 
     @Test
     void itCompilesAndTheTestOfAnActorPasses() throws Exception {
-        StringBuilder source = new StringBuilder(IMPORTS);
+        StringBuilder source = new StringBuilder(IMPORTS + SPLIT);
         for (String page : Pages.manual()) {
             if (RUN_ELSEWHERE.contains(page)) continue;
             for (String piece : blocks(page, "java")) source.append(type(piece, source.length()));
@@ -157,6 +173,9 @@ class DocumentedCodeTest {
             Method method = test.getDeclaredMethod("theFirstOrderIsNumberOne", Path.class);
             method.setAccessible(true);
             method.invoke(test.getConstructor().newInstance(), root.resolve("data"));
+            Method split = loader.loadClass("Split").getDeclaredMethod("run");
+            split.setAccessible(true);
+            split.invoke(null);
         }
     }
 
