@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * How many commands an import may have outstanding. Entries between its own show that others write
  * too. The import then proceeds in rounds. A write waits for one round at most, so each round is
- * sized by what the previous one took. Thread-safe.
+ * sized by what the previous ones took. Thread-safe.
  */
 final class ImportPace {
     /** Leaves room in the session, which the application on this node shares. */
@@ -13,8 +13,13 @@ final class ImportPace {
 
     private static final int ROUND_MIN = 8;
 
-    /** How much longer than a single command a round should take. */
-    private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /**
+     * What a round may add to the time of a single command. It may always add half of that time.
+     */
+    private static final double DELAY_NANOS = 5e6;
+
+    /** Each measurement moves an estimate this part of the way, so that one pause means little. */
+    private static final double GAIN = 0.25;
 
     /** With so many other writes in a round, the import leaves them half of the time. */
     private static final int BUSY_ENTRIES = 100;
@@ -46,12 +51,12 @@ final class ImportPace {
     private long leastBefore;
     private long yieldUntilNanos;
     private long rounds;
-    private int round = ROUND_MIN;
+    private double round = ROUND_MIN;
 
     private long othersBeforeRound;
 
-    /** The latest probe. One that was slow by chance only doubles it. */
-    private long singleNanos = DELAY_NANOS;
+    /** The moving mean of the probes. */
+    private double singleNanos;
 
     /** It starts by yielding, because it knows nothing yet. */
     ImportPace(int partitions, long nowNanos) {
@@ -84,7 +89,7 @@ final class ImportPace {
 
     /** The size of the next round. */
     synchronized int round() {
-        return isProbe() ? 1 : round;
+        return isProbe() ? 1 : (int) Math.ceil(round);
     }
 
     private boolean isProbe() {
@@ -94,10 +99,11 @@ final class ImportPace {
     /** A round of that size has ended. Returns how long to rest, in nanoseconds. */
     synchronized long afterRound(int size, long tookNanos) {
         if (isProbe()) {
-            singleNanos = Math.min(tookNanos, 2 * singleNanos + 1);
+            singleNanos += GAIN * Math.min(tookNanos - singleNanos, DELAY_NANOS);
         } else {
-            long fitting = size * (singleNanos + DELAY_NANOS) / Math.max(1, tookNanos);
-            round = (int) Math.max(ROUND_MIN, Math.min(WINDOW_ALONE, fitting));
+            double allowedNanos = singleNanos + Math.max(DELAY_NANOS, singleNanos / 2);
+            double fitting = size * allowedNanos / Math.max(1, tookNanos);
+            round += GAIN * (Math.max(ROUND_MIN, Math.min(WINDOW_ALONE, fitting)) - round);
         }
         rounds++;
         long others = Math.min(BUSY_ENTRIES, otherEntries - othersBeforeRound);

@@ -56,7 +56,6 @@ public final class Importer {
     private final PartitionedClient<Object, EntityReply> group;
     private final int partitions;
     private ImportPace pace;
-    private int lastWeight = 1;
     private Deadline paceEnd = Deadline.after(Duration.ZERO);
 
     public Importer(PartitionedClient<Object, EntityReply> group, int partitions) {
@@ -89,6 +88,9 @@ public final class Importer {
         private final Queue<Sent> sent = new ArrayDeque<>();
         private final Set<String> ids = new HashSet<>();
         private final List<Skipped> skipped = new ArrayList<>();
+        private final Queue<Repair.Import> parsed = new ArrayDeque<>();
+        private int parsedWeight;
+        private volatile long lastOutcomeNanos;
         private int weight;
         private int done;
         private int changed;
@@ -107,7 +109,7 @@ public final class Importer {
                 if (pace.yields(System.nanoTime())) {
                     runRound();
                 } else {
-                    fill(ImportPace.WINDOW_ALONE);
+                    while (hasMore() && weight < ImportPace.WINDOW_ALONE) submitNext();
                     if (!sent.isEmpty()) settleFirst();
                 }
             } while (hasMore() && !end.isOver());
@@ -115,42 +117,57 @@ public final class Importer {
             return new Result(done, changed, skipped, failure);
         }
 
+        /** Its lines are parsed during the previous round, so its commands share few commits. */
         private void runRound() {
             settleAll();
             if (!hasMore()) return;
+            int window = pace.round();
+            parseAhead(window);
             long begun = System.nanoTime();
-            // A further command must fit whole, if it is as large as the last one.
-            fill(Math.max(1, pace.round() - lastWeight + 1));
+            do {
+                submitNext();
+            } while (hasMore() && weight + weight(parsed.element()) <= window);
             int size = weight;
+            parseAhead(window);
             settleAll();
-            LockSupport.parkNanos(pace.afterRound(size, System.nanoTime() - begun));
+            long restNanos = pace.afterRound(size, lastOutcomeNanos - begun);
+            LockSupport.parkNanos(lastOutcomeNanos + restNanos - System.nanoTime());
+        }
+
+        private void parseAhead(int window) {
+            while (parsedWeight < window && commands.hasNext()) {
+                Repair.Import command = commands.next();
+                parsed.add(command);
+                parsedWeight += weight(command);
+            }
         }
 
         private boolean hasMore() {
-            return failure.isEmpty() && commands.hasNext();
+            if (failure.isPresent()) return false;
+            parseAhead(1);
+            return !parsed.isEmpty();
         }
 
-        private void fill(int window) {
-            // In this order, the next line is parsed while the group works.
-            while (hasMore() && weight < window) {
-                Repair.Import command = commands.next();
-                // A retry could reverse two commands for one key.
-                while (ids.contains(command.id())) settleFirst();
-                if (failure.isPresent()) return;
-                lastWeight = weight(command);
-                var outcome =
-                        group.submit(command, metadata, deadline.left())
-                                .thenApply(each -> noted(command, each));
-                sent.add(new Sent(command.id(), lastWeight, outcome.toCompletableFuture()));
-                ids.add(command.id());
-                weight += lastWeight;
-            }
+        private void submitNext() {
+            Repair.Import command = parsed.remove();
+            int own = weight(command);
+            parsedWeight -= own;
+            // A retry could reverse two commands for one key.
+            while (ids.contains(command.id())) settleFirst();
+            if (failure.isPresent()) return;
+            var outcome =
+                    group.submit(command, metadata, deadline.left())
+                            .thenApply(each -> noted(command, each));
+            sent.add(new Sent(command.id(), own, outcome.toCompletableFuture()));
+            ids.add(command.id());
+            weight += own;
         }
 
         /**
          * In the order of the outcomes, so that a retried command leaves no gap among the entries.
          */
         private Outcome<EntityReply> noted(Repair command, Outcome<EntityReply> outcome) {
+            lastOutcomeNanos = System.nanoTime();
             if (outcome instanceof Outcome.Done<EntityReply> applied) {
                 pace.onEntry(
                         Partition.of(command.id(), partitions),

@@ -55,27 +55,27 @@ class ImportPaceTest {
     }
 
     @Test
-    void aRoundDelaysAWriteByTenMillisecondsWhateverACommitTakes() {
+    void aRoundDelaysAWriteByFiveMillisecondsOrHalfACommit() {
         for (long commitNanos : List.of(MILLI, 40 * MILLI, 4 * MILLI)) {
             for (long unitNanos : List.of(MILLI / 20, MILLI / 4)) {
-                for (int i = 0; i < 120; i++) round(commitNanos, unitNanos);
+                for (int i = 0; i < 1_000; i++) round(commitNanos, unitNanos);
                 long longest = 0;
                 for (int i = 0; i < 16; i++) {
                     longest = Math.max(longest, round(commitNanos, unitNanos));
                 }
-                assertThat(longest - commitNanos).isBetween(8 * MILLI, 11 * MILLI);
+                long delayNanos = Math.max(5 * MILLI, commitNanos / 2);
+                assertThat(longest - commitNanos).isBetween(delayNanos - MILLI, delayNanos + MILLI);
             }
         }
     }
 
     @Test
-    void aRoundIsBoundedAndRecoversFromAPauseAtOnce() {
-        for (int i = 0; i < 10; i++) round(MILLI, 1);
-        assertThat(pace.round()).isEqualTo(ImportPace.WINDOW_ALONE);
+    void aRoundIsBoundedAndOnePauseShortensItLittle() {
+        for (int i = 0; i < 50; i++) round(MILLI, 1);
+        int most = ImportPace.WINDOW_ALONE;
+        assertThat(pace.round()).isBetween(most - 1, most);
         round(1_000 * MILLI, 1);
-        assertThat(pace.round()).isLessThan(10);
-        for (int i = 0; i < 2; i++) round(MILLI, 1);
-        assertThat(pace.round()).isEqualTo(ImportPace.WINDOW_ALONE);
+        assertThat(pace.round()).isBetween(most / 2, most - 100);
     }
 
     @Test
