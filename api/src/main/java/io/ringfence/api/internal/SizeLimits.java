@@ -114,13 +114,15 @@ public record SizeLimits(int commandBytes, int replyBytes, int messageBytes, int
         }
         if (entryBytes <= messageBytes) return Optional.empty();
         return Optional.of(
-                exceeds("its entry has", entryBytes, messageBytes, FRAME + " minus 64 KiB")
+                exceeds("its entry has", entryBytes, messageBytes, FRAME)
                         + ". Raise that setting on every node, or store and reply with less");
     }
 
     /** A clause such as "its reply has 9 bytes, and the limit is 8 bytes (the setting)". */
-    public static String exceeds(String subject, long bytes, int bytesMax, String setting) {
+    public String exceeds(String subject, long bytes, int bytesMax, String setting) {
+        // The frame size caps the other settings, so raising only those would not help.
+        String cause = bytesMax < messageBytes ? setting : FRAME + " minus 64 KiB";
         return "%s %s bytes, and the limit is %s bytes (%s)"
-                .formatted(subject, bytes, bytesMax, setting);
+                .formatted(subject, bytes, bytesMax, cause);
     }
 }

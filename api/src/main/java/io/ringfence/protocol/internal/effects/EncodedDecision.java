@@ -31,7 +31,7 @@ public record EncodedDecision<S>(
         this(events, reply, refusal, after, decoded, effects, "", false);
     }
 
-    /** The size of the events, the effects and the reply, which the size of a command limits. */
+    /** The size of the events, the effects and the reply. */
     public long sizeBytes() {
         long bytes = (long) reply.size() + effects.sizeBytes();
         for (Payload event : events) bytes += Math.max(1, event.size());

@@ -104,7 +104,7 @@ record LargeDecisions(Codec<?, ?> codec, SizeLimits limits, MachineHooks.LargeEn
     }
 
     private String tooLarge(EntityEvent last) {
-        return SizeLimits.exceeds(
+        return limits.exceeds(
                         "the entity "
                                 + ValueText.escaped(last.id())
                                 + " is too large: its state and the names of its timers would have",

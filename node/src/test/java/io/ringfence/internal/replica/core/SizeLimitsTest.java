@@ -114,7 +114,8 @@ class SizeLimitsTest {
         configure("ringfence.actor-system = guest");
         assertThat(refusal(new Fill("b", 190 << 10))).isEmpty();
         assertThat(refusal(new Fill("b", 100 << 10, 100 << 10, 0))).contains(SizeLimits.FRAME);
-        assertThat(refusal(new Fill("b", 200 << 10))).contains("the limit is 196608 bytes");
+        assertThat(refusal(new Fill("b", 200 << 10)))
+                .contains("the limit is 196608 bytes", SizeLimits.FRAME);
         assertThat(refusal(new Crate.Scrap("a", LIMIT))).isEmpty();
     }
 
