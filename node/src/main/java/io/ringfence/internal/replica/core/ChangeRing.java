@@ -101,7 +101,7 @@ final class ChangeRing<R> {
         fields[slot * FIELDS + INDEX] = at.index().value();
         fields[slot * FIELDS + START] = written;
         fields[slot * FIELDS + BYTES] =
-                encoded.length + (deferred == null ? 0 : deferred.heapBytes());
+                encoded.length + (deferred == null ? 0L : deferred.heapBytes());
         if (small) write(encoded);
         else objects.set(slot, new KeptChange<>(at, encoded, deferred, codec));
     }

@@ -7,11 +7,14 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.SizeLimits;
+import io.ringfence.entities.Ledger;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.internal.replica.context.Contexts;
+import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.entity.EntityEvent;
+import io.ringfence.internal.replica.entity.EntityEvent.Write;
 import io.ringfence.internal.replica.entity.EntityMachine;
 import io.ringfence.internal.replica.entity.EntityStorage;
 import io.ringfence.internal.replica.entity.levels.Merges;
@@ -20,6 +23,7 @@ import io.ringfence.internal.replica.entity.store.EntityFiles;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
@@ -30,6 +34,7 @@ import io.ringfence.protocol.internal.leader.ReadTime;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Growth;
+import io.ringfence.protocol.internal.types.TypeReaders;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +52,9 @@ class EntityDecisionsTest {
                     EntityMachine.of(List.of(new Shop.Stock(), new Shop.Order())));
     private EventDecider<EntityMap, Object> decider;
     private EntityMap withoutFile;
+    private final EventSourcedMachine<EntityMap, Object, EntityEvent, EntityReply> ledgers =
+            new EventSourcedMachine<>(EntityMachine.of(List.of(new Ledger.First())));
+    private GroupContext ofLedgers;
 
     @BeforeEach
     void loseTheFile(@TempDir Path empty) {
@@ -55,6 +63,7 @@ class EntityDecisionsTest {
                         new EntityDirectory(empty), Merges.Sizes.FORMAT, () -> 0, Runnable::run);
         var shared = Contexts.of(shop, new EntityStorage(files));
         decider = new EventDecider<>(shop, sizes(1_000), GroupMetrics.none().replica(), shared, 0);
+        ofLedgers = Contexts.of(ledgers, new EntityStorage(files));
         // Its only change was in a table that the replica does not have.
         withoutFile = files.empty().with("e/1", new byte[1]);
         withoutFile.release();
@@ -171,6 +180,57 @@ class EntityDecisionsTest {
         assertThat(placed.effects().sent().get(0).pair())
                 .isEqualTo(Partition.pair("order/1", "stock/tea"))
                 .isEqualTo(decider.pairOfHandler(event, command));
+    }
+
+    private Entry edit(EntryId at, long seed) {
+        Object edit = new Ledger.Edit("l", Ledger.Action.CHANGE, seed);
+        return Entry.of(
+                at, 0, new Content.Command(Payload.wrap(ledgers.codec().encodeCommand(edit))));
+    }
+
+    private EventDecider<EntityMap, Object> ledgersIn(int format) {
+        SizeLimits sizes = sizes(1 << 20).inFormat(format);
+        return new EventDecider<>(ledgers, sizes, GroupMetrics.none().replica(), ofLedgers, 0);
+    }
+
+    private Write secondWrite(EventDecider<EntityMap, Object> leader) {
+        EntityMap large = ledgersIn(FORMAT).decide(ledgers.empty(), edit(AT, 1), 1).after();
+        large = ledgersIn(FORMAT).decide(large, edit(AT, 2), 1).after();
+        return ledgers.decode(leader.decide(large, edit(AT, 4), 1).events()).get(0).write();
+    }
+
+    @Test
+    void aLeaderLogsWholeStatesInTheFormerDataFormatAndDuringARollout() {
+        var later = EntityMachine.of(List.of(new Ledger.Second())).types().shape();
+        var rollout = new TypeReaders(List.of(later), "", List.of());
+        var before = ledgersIn(Feature.SPLICES.format() - 1);
+
+        assertThat(secondWrite(before)).isEqualTo(Write.PUT);
+        assertThat(secondWrite(before.inFormat(FORMAT))).isEqualTo(Write.SPLICE);
+        assertThat(secondWrite(ledgersIn(FORMAT).readBy(rollout))).isEqualTo(Write.PUT);
+    }
+
+    @Test
+    void theChangesForWatchesCountWithTheirSplicesUntilASnapshot() {
+        var changes = new ChangeHistory<>(ledgers.codec(), 1 << 20, () -> 50_000);
+        var replica = new Machine<>(ledgers, 1 << 20, changes, ofLedgers);
+        replica.apply(Entry.of(AT, 0, new Content.VersionRaised(1, FORMAT)));
+        EntityMap ahead = ledgers.empty().merged();
+        for (int index = 2; index <= 21; index++) {
+            EntryId at = EntryId.of(1, index);
+            var decision = ledgersIn(FORMAT).decide(ahead, edit(at, index - 1), 1);
+            replica.apply(
+                    Entry.of(at, 0, Content.Decided.of(decision.events(), decision.effects())));
+            ahead = decision.after();
+        }
+        replica.publishChanges();
+        assertThat(changes.read(Index.of(1)).changes()).hasSize(20);
+
+        replica.content().beforeUse().run();
+
+        assertThat(changes.read(Index.of(1)).changes())
+                .hasSizeBetween(5, 10)
+                .allMatch(each -> each.deferred() == null);
     }
 
     @Test

@@ -140,7 +140,7 @@ class SplicesPropertyTest {
     private void step(Replica any) throws InterruptedException {
         int chance = random.nextInt(100);
         if (chance < 65) decide();
-        else if (chance < 83) any.applyUpTo(committed = Math.max(committed, log.size() - 3));
+        else if (chance < 83) commit(any);
         else if (chance < 88) any.read();
         else if (chance < 90) any.watch();
         else if (chance < 95) any.snapshot();
@@ -148,6 +148,11 @@ class SplicesPropertyTest {
         else if (chance < 97) any.install(leader);
         else if (chance < 99) elect(any);
         else purge();
+    }
+
+    private void commit(Replica applying) {
+        committed = Math.max(committed, log.size() - 3);
+        applying.applyUpTo(committed);
     }
 
     /** The entries that were not committed are lost. */
@@ -163,10 +168,14 @@ class SplicesPropertyTest {
         log.add(new Logged(Optional.empty(), log.get(log.size() - 1).states()));
     }
 
+    private static Action action(int chance) {
+        if (chance == 0) return Action.DELETE;
+        if (chance < 30) return Action.CHANGE;
+        return chance % 2 == 0 ? Action.CHANGE_AND_SCHEDULE : Action.SCHEDULE;
+    }
+
     private void decide() {
-        int chance = random.nextInt(40);
-        Action action =
-                chance == 0 ? Action.DELETE : Action.values()[chance < 30 ? 0 : 1 + chance % 2];
+        Action action = action(random.nextInt(40));
         Edit edit = new Edit(KEYS.get(random.nextInt(KEYS.size())), action, random.nextLong());
         var decision = machine.decide(ahead.splicing(true), CONTEXT, edit, machine.guard(false));
         boolean rejected = random.nextInt(10) == 0;
