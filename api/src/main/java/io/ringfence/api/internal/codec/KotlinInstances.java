@@ -15,10 +15,8 @@ import io.ringfence.api.internal.values.KotlinClass;
 import io.ringfence.api.internal.values.KotlinClass.Property;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -96,8 +94,10 @@ final class KotlinInstances extends ValueInstantiator.Delegating {
             SettableBeanProperty[] resolved,
             PropertyValueBuffer read)
             throws IOException {
-        Map<Field, Object> values = new LinkedHashMap<>();
-        for (SettableBeanProperty each : resolved) {
+        Property[] given = new Property[resolved.length];
+        Object[] values = new Object[resolved.length];
+        for (int i = 0; i < resolved.length; i++) {
+            SettableBeanProperty each = resolved[i];
             Property property = properties.get(each.getCreatorIndex());
             boolean present = read.hasParameter(each);
             Object value = present ? read.getParameter(each) : missing(context, each, property);
@@ -113,10 +113,11 @@ final class KotlinInstances extends ValueInstantiator.Delegating {
                                                 + " it, give it a default"),
                         null);
             }
-            if (!DECLARED.equals(value)) values.put(property.field(), value);
+            if (!DECLARED.equals(value)) given[i] = property;
+            values[i] = value;
         }
         try {
-            return kotlin.create(values, blank);
+            return kotlin.create(given, values, blank);
         } catch (InvocationTargetException e) {
             ClassUtil.throwIfError(e.getCause());
             throw failure(

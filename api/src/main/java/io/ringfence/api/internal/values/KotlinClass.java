@@ -242,19 +242,20 @@ public final class KotlinClass {
      * Calls the primary constructor, with the defaults of the parameters that have no value, and
      * then gives all fields their values.
      *
+     * @param given the property of each value; null where there is no value
      * @param blank creates the instance if there is no {@link #primary}
      */
-    public Object create(Map<Field, Object> values, Constructor<?> blank)
+    public Object create(Property[] given, Object[] values, Constructor<?> blank)
             throws ReflectiveOperationException {
-        for (Map.Entry<Field, Object> each : values.entrySet()) {
-            properties.get(each.getKey()).check(each.getValue());
+        for (int i = 0; i < given.length; i++) {
+            if (given[i] != null) given[i].check(values[i]);
         }
-        Object instance = primary == null ? blank.newInstance() : construct(values);
+        Object instance = primary == null ? blank.newInstance() : construct(given, values);
         if (instance instanceof Record) return instance;
-        values.forEach(
-                (field, value) -> {
-                    if (!isSettled(field, instance, value)) Fields.set(field, instance, value);
-                });
+        for (int i = 0; i < given.length; i++) {
+            if (given[i] == null || isSettled(given[i].field(), instance, values[i])) continue;
+            Fields.set(given[i].field(), instance, values[i]);
+        }
         return instance;
     }
 
@@ -270,25 +271,26 @@ public final class KotlinClass {
         return (field.getType().isPrimitive() || made instanceof String) && made.equals(value);
     }
 
-    private Object construct(Map<Field, Object> values) throws ReflectiveOperationException {
+    private Object construct(Property[] known, Object[] values)
+            throws ReflectiveOperationException {
         Constructor<?> called = withDefaults == null ? primary : withDefaults;
         Class<?>[] types = called.getParameterTypes();
-        Class<?>[] declared = primary.getParameterTypes();
         Object[] arguments = new Object[types.length];
         boolean[] given = new boolean[parameters.size()];
-        values.forEach(
-                (field, value) -> {
-                    int parameter = properties.get(field).parameter();
-                    if (parameter < 0) return;
-                    arguments[parameter] = value;
-                    given[parameter] = true;
-                });
-        for (int i = 0; i < given.length; i++) {
-            if (given[i] && types[i] != declared[i]) arguments[i] = boxed(types[i], arguments[i]);
+        for (int i = 0; i < known.length; i++) {
+            int at = known[i] == null ? -1 : known[i].parameter();
+            if (at < 0) continue;
+            boolean boxes = types[at] != known[i].field().getType();
+            arguments[at] = boxes ? boxed(types[at], values[i]) : values[i];
+            given[at] = true;
         }
         for (int i = 0; i < types.length; i++) {
             if (arguments[i] != null || !types[i].isPrimitive()) continue;
-            arguments[i] = Array.get(Array.newInstance(types[i], 1), 0);
+            // The masks are ints, for which reflection would be slow.
+            arguments[i] =
+                    types[i] == int.class
+                            ? (Object) 0
+                            : Array.get(Array.newInstance(types[i], 1), 0);
         }
         for (int i = 0; withDefaults != null && i < given.length; i++) {
             int mask = given.length + i / Integer.SIZE;
