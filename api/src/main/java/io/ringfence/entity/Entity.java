@@ -16,7 +16,7 @@ import java.util.Set;
  * fields. Its methods must not block. The four types are stored as JSON, and the class has to name
  * them.
  *
- * @param <S> the state of one entity, of a few kilobytes at most, because each write logs all of it
+ * @param <S> the state of one entity, of at most 1 MiB as JSON
  * @param <C> commands and queries. The class of a command selects its kind, so two kinds cannot
  *     share this type
  * @param <E> events

@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -229,7 +231,12 @@ final class Draft implements ContainerReader.Sink {
     }
 
     @SuppressWarnings("unchecked") // Jackson has read the declared types
-    private Object addTo(Object container) {
+    private Object addTo(Object empty) {
+        // A table that has its final size is filled twice as fast.
+        int capacity = from.length / 3 * 4 + 4;
+        Object container = empty;
+        if (empty.getClass() == LinkedHashMap.class) container = new LinkedHashMap<>(capacity);
+        if (empty.getClass() == LinkedHashSet.class) container = new LinkedHashSet<>(capacity);
         if (place.isMap()) {
             Map<Object, Object> map = (Map<Object, Object>) container;
             for (int i = 0; i < items.length; i += 2) map.put(items[i], items[i + 1]);
