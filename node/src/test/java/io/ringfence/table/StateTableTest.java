@@ -287,6 +287,19 @@ class StateTableTest {
         awaitCaughtUp("later");
         assertThat(model.strings("SELECT count(*) FROM texts"))
                 .containsExactly(String.valueOf(rows("later").size()));
+
+        model.execute(
+                """
+                CREATE TABLE weak (LIKE pages INCLUDING ALL);
+                CREATE FUNCTION too_many() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN
+                  IF (SELECT count(*) FROM added) > 600 THEN RAISE query_canceled; END IF;
+                  RETURN NULL; END';
+                CREATE TRIGGER too_many AFTER INSERT ON weak REFERENCING NEW TABLE AS added
+                  EXECUTE FUNCTION too_many()
+                """);
+        add(table("weak"));
+        awaitCaughtUp("weak");
+        assertThat(rows("weak")).as("when whole pages time out").isEqualTo(rows("later"));
     }
 
     private static void measure(Connection sql, String key, Optional<Text> state)

@@ -131,7 +131,8 @@ final class PartitionReader {
      * The next batch; empty if the log no longer has the entries after that position, or if another
      * shape has been activated.
      *
-     * @param entriesMax is lowered after a failure, to get past the entries before its cause
+     * @param entriesMax is lowered after a failure, to get past the entries before its cause. It
+     *     also limits a page of entities, which may have been too slow
      * @param page present to continue the refill: the next keys of the table during its sweep
      */
     Optional<Batch> read(
@@ -164,8 +165,8 @@ final class PartitionReader {
             refill = refill.afterPage(last, keys.size());
         } else if (page.isPresent() && !behind) {
             String after = SqlText.keyOf(refill.after());
-            EntityRange range =
-                    EntityRange.read(now.entities(), kind, "", after, PAGE_KEYS, bytesMax);
+            int limit = Math.min(entriesMax, PAGE_KEYS);
+            EntityRange range = EntityRange.read(now.entities(), kind, "", after, limit, bytesMax);
             filled = range.items();
             String last = range.more() ? SqlText.key(filled.get(filled.size() - 1).key()) : null;
             refill = refill.afterPage(last, filled.size());
