@@ -39,6 +39,7 @@ final class CallbackQueue implements Executor {
     private static final long WAITING_AFTER_BLOCK_MILLIS = 1;
 
     private final Queue<Runnable> completions = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> last = new ConcurrentLinkedQueue<>();
     private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
     private final CallMonitor.Timer timer;
     private final CallMonitor.Observer log;
@@ -60,6 +61,12 @@ final class CallbackQueue implements Executor {
     public void execute(Runnable completion) {
         completions.add(completion);
         if (!gathering) worker.wake();
+    }
+
+    /** Runs the task once no completion waits, including those that are added meanwhile. */
+    void executeLast(Runnable task) {
+        last.add(task);
+        worker.wake();
     }
 
     /** Wakes a thread only after the task has added its completions. For one thread at a time. */
@@ -91,7 +98,7 @@ final class CallbackQueue implements Executor {
         }
 
         void wake() {
-            if (running.get() || completions.isEmpty()) return;
+            if (running.get() || (completions.isEmpty() && last.isEmpty())) return;
             if (!running.compareAndSet(false, true)) return;
             try {
                 executor.execute(this);
@@ -112,6 +119,7 @@ final class CallbackQueue implements Executor {
             try {
                 while (!replaced) {
                     Runnable next = completions.poll();
+                    if (next == null) next = last.poll();
                     if (next == null) break;
                     complete(next);
                 }

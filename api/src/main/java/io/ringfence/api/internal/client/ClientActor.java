@@ -120,7 +120,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     static <C, R> Requester<C, R> start(
             ActorSystem<?> system, String name, Target target, Codec<C, R> codec, int bytesMax) {
         Callbacks callbacks = new Callbacks(target.group(), system.executionContext());
-        NewRequests fresh = new NewRequests();
+        NewRequests fresh = new NewRequests(System::nanoTime);
         Behavior<Command> behavior =
                 Actors.withTimers(
                         (context, timers) ->
@@ -165,7 +165,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 .onMessage(Arrived.class, m -> onArrived())
                 .onMessage(GatewayMessage.class, this::onGatewayMessage)
                 .onMessage(LivenessResult.class, this::onLivenessResult)
-                .onMessage(Tick.class, m -> onTick())
+                .onMessage(Tick.class, m -> onTick(fresh.takeUnlessHeld()))
                 .onMessage(GatewayTerminated.class, this::onGatewayTerminated)
                 .onMessage(Forget.class, this::onForget)
                 .onSignal(PostStop.class, m -> onPostStop())
@@ -173,15 +173,15 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private Behavior<Command> onArrived() {
-        if (idle) return onTick();
-        takeNewRequests();
+        if (idle) return onTick(fresh.take());
+        add(fresh.take());
         return dispatch();
     }
 
-    private void takeNewRequests() {
+    private void add(List<ClientRequest> requests) {
         long bytesMax = waitingBytesMax.getAsLong();
         long nowMillis = nowMillis();
-        for (ClientRequest request : fresh.take()) {
+        for (ClientRequest request : requests) {
             if (!pendingRequests.admits(request, requestsMax, bytesMax, tick)) continue;
             pendingRequests.add(request, nowMillis);
             activeSinceConnect = true;
@@ -305,10 +305,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         pendingRequests.settle(response.id(), outcome);
     }
 
-    private Behavior<Command> onTick() {
+    private Behavior<Command> onTick(List<ClientRequest> arrived) {
         pendingRequests.expire(nowMillis());
-        // Slow callbacks hold their requests back until now at the most.
-        takeNewRequests();
+        add(arrived);
         if (gateway.isEmpty() && pendingRequests.size() > 0 && retired.getAsBoolean()) {
             pendingRequests.giveUp("a restore has left out the partition " + group);
         }
@@ -363,7 +362,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private Behavior<Command> onPostStop() {
-        takeNewRequests();
+        add(fresh.take());
         pendingRequests.giveUp("this node stops");
         return this;
     }
