@@ -62,10 +62,10 @@ final class LeaderTicks {
      * @param draining whether the leader hands over: its successor must be able to catch up
      */
     void afterStep(LeaderState state, boolean draining) {
-        if (!flushScheduled && LeaderRules.needsFlush(state)) {
-            flushScheduled = true;
-            timers.startSingleTimer(new FlushPending(), FLUSH);
-        }
+        // Each append that carries the commit index starts the delay again.
+        boolean needsFlush = LeaderRules.needsFlush(state);
+        if (needsFlush && !flushScheduled) timers.startSingleTimer(new FlushPending(), FLUSH);
+        flushScheduled = needsFlush;
         OptionalLong next = draining ? OptionalLong.empty() : LeaderRules.wakeAtMillis(state);
         if (next.isEmpty()) return;
         // A step of the replicated clock brings the same timer closer.
