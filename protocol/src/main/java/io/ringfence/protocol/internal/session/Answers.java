@@ -41,6 +41,24 @@ final class Answers extends AbstractList<Answer> implements RandomAccess {
         return bytes;
     }
 
+    /** The position of the first answer whose sequence number is at least {@code sequence}. */
+    int firstFrom(long sequence) {
+        // Most commands have the highest number so far.
+        if (first == end || slots[end - 1].sequence() < sequence) return size();
+        long lowest = slots[first].sequence();
+        if (sequence <= lowest) return 0;
+        // The numbers rise, so the answer is no further from the front than its number is.
+        int from = first;
+        int to = first + (int) Math.min(size(), sequence - lowest);
+        if (slots[to - 1].sequence() < sequence) return to - first;
+        while (from < to) {
+            int middle = (from + to) >>> 1;
+            if (slots[middle].sequence() < sequence) from = middle + 1;
+            else to = middle;
+        }
+        return from - first;
+    }
+
     /** The size of that many answers at the front. */
     long bytesOfFirst(int count) {
         long sum = 0;

@@ -44,7 +44,7 @@ public record Session(
     /** Renews the session, and forgets the results that the command acknowledges. */
     Session renewed(InSession command, long steadyMillis) {
         long below = Math.max(acknowledgedBelow, command.acknowledgedBelow());
-        int forgotten = below == acknowledgedBelow ? 0 : firstFrom(below);
+        int forgotten = below == acknowledgedBelow ? 0 : stored().firstFrom(below);
         return new Session(id, limits, steadyMillis, below, stored().withoutFirst(forgotten));
     }
 
@@ -59,7 +59,7 @@ public record Session(
                                     + id
                                     + " was acknowledged, and what it came to forgotten"));
         }
-        int at = firstFrom(sequence);
+        int at = stored().firstFrom(sequence);
         boolean there = at < answers.size() && answers.get(at).sequence() == sequence;
         return there ? Optional.of(answers.get(at).what()) : Optional.empty();
     }
@@ -81,7 +81,7 @@ public record Session(
         if (what.sizeBytes() > limits.replyBytesMax()) {
             kept = new Remembered.Lost("applied, but its reply is too large to be remembered");
         }
-        Answers more = stored().with(firstFrom(sequence), new Answer(sequence, kept));
+        Answers more = stored().with(stored().firstFrom(sequence), new Answer(sequence, kept));
         return new Session(id, limits, aliveAtMillis, acknowledgedBelow, more);
     }
 
@@ -98,24 +98,10 @@ public record Session(
 
     /** What a command frees that acknowledges the results below that number. */
     public long bytesBelow(long sequence) {
-        return stored().bytesOfFirst(firstFrom(sequence));
+        return stored().bytesOfFirst(stored().firstFrom(sequence));
     }
 
     private Answers stored() {
         return (Answers) answers;
-    }
-
-    /** The position of the first result whose sequence number is at least {@code sequence}. */
-    private int firstFrom(long sequence) {
-        int from = 0;
-        int to = answers.size();
-        // Most commands have the highest number so far.
-        if (to == 0 || answers.get(to - 1).sequence() < sequence) return to;
-        while (from < to) {
-            int middle = (from + to) >>> 1;
-            if (answers.get(middle).sequence() < sequence) from = middle + 1;
-            else to = middle;
-        }
-        return from;
     }
 }

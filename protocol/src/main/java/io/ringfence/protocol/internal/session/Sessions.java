@@ -190,7 +190,8 @@ public final class Sessions {
     }
 
     private Sessions with(int at, Session session) {
-        Session[] changed = all.clone();
+        // Only the optimizing compiler makes a clone as quick.
+        Session[] changed = Arrays.asList(all).toArray(new Session[all.length]);
         changed[at] = session;
         return new Sessions(changed, bytes - all[at].bytes() + session.bytes());
     }

@@ -4,12 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.internal.session.Session.Answer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class AnswersTest {
     private record Version(Answers answers, List<Answer> model) {}
+
+    @Test
+    void anAnswerIsFoundAmongNumbersWithGaps() {
+        for (int numbers = 0; numbers < 1 << 8; numbers++) {
+            List<Answer> all =
+                    BitSet.valueOf(new long[] {numbers}).stream()
+                            .mapToObj(n -> new Answer(n, new Remembered.Failed("")))
+                            .toList();
+            for (int wanted = 0; wanted <= 8; wanted++) {
+                assertThat(Answers.of(all).firstFrom(wanted))
+                        .isEqualTo(Integer.bitCount(numbers & ((1 << wanted) - 1)));
+            }
+        }
+    }
 
     /**
      * A leader continues the list of its replica, and returns to an earlier one after a rejection.
