@@ -11,7 +11,6 @@ import io.ringfence.protocol.internal.SessionLimits;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
-import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +24,10 @@ final class AppliedDigest {
     private MessageDigest hash = checksums;
     private byte[] value = new byte[0];
 
-    /** Reused for the head of each entry, and for small payloads. */
-    private final ByteBuffer scratch = ByteBuffer.allocate(512);
+    /** Collects the small parts of an entry, because each call of a hash has its own cost. */
+    private final byte[] pending = new byte[1_024];
+
+    private int size;
 
     /** Hashes the later entries with that hash, or else with checksums. */
     void use(Optional<MessageDigest> other) {
@@ -38,46 +39,45 @@ final class AppliedDigest {
     }
 
     void add(Entry entry) {
-        hash.update(value);
-        scratch.clear().putLong(entry.epoch().value()).putLong(entry.index().value());
-        scratch.putLong(entry.stampMillis()).put(kind(entry.content()));
-        addScratch();
+        addBytes(Payload.wrap(value));
+        add(entry.id());
+        addLong(entry.stampMillis());
+        addByte(kind(entry.content()));
         if (entry.content() instanceof Content.Command command) {
             command.session().ifPresent(this::add);
             addBytes(command.payload());
             add(command.metadata(), "");
         } else if (entry.content() instanceof Content.OpenSession opening) {
             SessionLimits limits = opening.limits();
-            ByteBuffer terms = ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES);
-            terms.putLong(limits.ttlMillis()).putInt(limits.sessionsMax());
-            hash.update(terms.putInt(limits.repliesMax()).putLong(limits.replyBytesMax()).flip());
+            addLong(limits.ttlMillis());
+            addInt(limits.sessionsMax());
+            addInt(limits.repliesMax());
+            addLong(limits.replyBytesMax());
             // Entries that earlier builds can write must keep their digest.
-            if (opening.evictsIdle()) hash.update((byte) 1);
+            if (opening.evictsIdle()) addByte(1);
         } else if (entry.content() instanceof Content.CloseSession closing) {
-            ByteBuffer session = ByteBuffer.allocate(2 * Long.BYTES);
-            session.putLong(closing.session().epoch().value());
-            hash.update(session.putLong(closing.session().index().value()).flip());
+            add(closing.session());
         } else if (entry.content() instanceof Content.Readmitted readmitted) {
             String who = readmitted.replica() + " " + readmitted.incarnation();
-            hash.update(Payload.utf8(who).buffer());
+            addBytes(Payload.utf8(who));
         } else if (entry.content() instanceof Content.MembersChanged changed) {
-            hash.update(Payload.utf8(text(changed.members())).buffer());
+            addBytes(Payload.utf8(text(changed.members())));
         } else if (entry.content() instanceof Content.Decided decided) {
             add(decided);
         } else if (entry.content() instanceof Content.SnapshotMarker marker && marker.purges()) {
-            hash.update(
-                    ByteBuffer.allocate(Long.BYTES).putLong(marker.purgesUpTo().value()).flip());
+            addLong(marker.purgesUpTo().value());
         } else if (entry.content() instanceof Content.ClockStep step) {
-            hash.update(ByteBuffer.allocate(Long.BYTES).putLong(step.millis()).flip());
+            addLong(step.millis());
         } else if (entry.content() instanceof Content.VersionRaised raised) {
-            hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.version()).flip());
+            addInt(raised.version());
             // Entries that earlier builds can write must keep their digest.
             if (raised.format() > 0) {
-                hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.format()).flip());
-                hash.update((byte) (raised.reorders() ? 1 : 0));
+                addInt(raised.format());
+                addByte(raised.reorders() ? 1 : 0);
                 if (!raised.shape().isEmpty()) add(Payload.utf8(raised.shape().text()));
             }
         }
+        flush();
         value = hash.digest();
     }
 
@@ -99,18 +99,15 @@ final class AppliedDigest {
 
     /** Each part is prefixed with its length, so that no two decisions have the same bytes. */
     private void add(Content.Decided decided) {
-        hash.update((byte) (decided.session().isPresent() ? 1 : 0));
-        decided.session().ifPresent(this::add);
-        hash.update((byte) (decided.refusal().isPresent() ? 1 : 0));
+        addByte(decided.session().isPresent() ? 1 : 0);
+        if (decided.session().isPresent()) add(decided.session().get());
+        addByte(decided.refusal().isPresent() ? 1 : 0);
         add(decided.refusal().map(Payload::utf8).orElse(decided.reply()));
-        decided.events().forEach(this::add);
+        for (int i = 0; i < decided.events().size(); i++) add(decided.events().get(i));
         if (!decided.effects().isEmpty()) add(Payload.wrap(EffectsCodec.encode(decided.effects())));
         add(decided.metadata(), decided.commandType());
-        if (decided.changeBytes() > 0) {
-            // Negative, unlike the length of any part.
-            scratch.clear().putInt(-decided.changeBytes());
-            addScratch();
-        }
+        // Negative, unlike the length of any part.
+        if (decided.changeBytes() > 0) addInt(-decided.changeBytes());
     }
 
     /** Entries that earlier builds can write must keep their digest. */
@@ -121,29 +118,51 @@ final class AppliedDigest {
     }
 
     private void add(Payload part) {
-        scratch.clear().putInt(part.size());
-        addScratch();
+        addInt(part.size());
         addBytes(part);
     }
 
-    private void addBytes(Payload bytes) {
-        if (bytes.size() > scratch.capacity()) {
-            hash.update(bytes.buffer());
-            return;
-        }
-        bytes.copyTo(scratch.array(), 0);
-        hash.update(scratch.array(), 0, bytes.size());
-    }
-
-    private void addScratch() {
-        hash.update(scratch.array(), 0, scratch.position());
-    }
-
     private void add(InSession command) {
-        EntryId session = command.session();
-        scratch.clear().putLong(session.epoch().value()).putLong(session.index().value());
-        scratch.putLong(command.sequence()).putLong(command.acknowledgedBelow());
-        addScratch();
+        add(command.session());
+        addLong(command.sequence());
+        addLong(command.acknowledgedBelow());
+    }
+
+    private void add(EntryId id) {
+        addLong(id.epoch().value());
+        addLong(id.index().value());
+    }
+
+    private void addLong(long number) {
+        addInt((int) (number >>> Integer.SIZE));
+        addInt((int) number);
+    }
+
+    private void addInt(int number) {
+        if (size + Integer.BYTES > pending.length) flush();
+        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+            pending[size++] = (byte) (number >>> shift);
+        }
+    }
+
+    private void addByte(int number) {
+        if (size == pending.length) flush();
+        pending[size++] = (byte) number;
+    }
+
+    private void addBytes(Payload bytes) {
+        if (size + bytes.size() > pending.length) {
+            flush();
+            hash.update(bytes.buffer());
+        } else {
+            bytes.copyTo(pending, size);
+            size += bytes.size();
+        }
+    }
+
+    private void flush() {
+        hash.update(pending, 0, size);
+        size = 0;
     }
 
     private static byte kind(Content content) {

@@ -28,7 +28,7 @@ class AppliedDigestTest {
 
     /** The large command does not pass through the digest's buffer. */
     @ParameterizedTest
-    @ValueSource(ints = {100, 1_000})
+    @ValueSource(ints = {100, 1_100})
     void eachChangedBitChangesAllLaterDigests(int bytes) {
         Entry later = entry(2, new byte[1]);
         Set<Digest> digests = new HashSet<>(Set.of(digest(entry(1, new byte[bytes]), later)));

@@ -102,6 +102,28 @@ class EntryFieldsTest {
                     "delivery.effects.sent.failure.attempts",
                     "death.effects.sent.failure.attempts");
 
+    /** The replicas of different releases compare it. */
+    @Test
+    void theDigestOfGivenEntriesNeverChanges() {
+        AppliedDigest digest = new AppliedDigest();
+        new TreeMap<>(SAMPLES).values().forEach(each -> digest.add(Entry.of(ID, 3, each)));
+        digest.add(Entry.of(ID, 3, new Content.SnapshotMarker(ID.index())));
+        for (int bytes = 0; bytes < 1_100; bytes++) {
+            Payload part = Payload.utf8("x".repeat(bytes));
+            digest.add(
+                    Entry.of(
+                            ID,
+                            Long.MAX_VALUE - bytes,
+                            new Content.Decided(
+                                    List.of(part, BYTES),
+                                    part,
+                                    Optional.empty(),
+                                    Optional.of(SESSION))));
+        }
+
+        assertThat(digest.digest().hex()).isEqualTo("f879338c55456588");
+    }
+
     private static Content decision(Optional<InSession> session) {
         return new Content.Decided(List.of(), Payload.EMPTY, Optional.empty(), session);
     }
