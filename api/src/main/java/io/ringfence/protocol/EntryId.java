@@ -24,6 +24,19 @@ public record EntryId(Term epoch, Index index) implements Comparable<EntryId> {
         return byEpoch != 0 ? byEpoch : index.compareTo(other.index);
     }
 
+    // The generated method is slow until it is fully compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EntryId that
+                && index.equals(that.index)
+                && epoch.equals(that.epoch);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * epoch.hashCode() + index.hashCode();
+    }
+
     @Override
     public String toString() {
         return epoch + "/" + index;

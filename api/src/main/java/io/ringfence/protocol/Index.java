@@ -53,6 +53,17 @@ public record Index(long value) implements Comparable<Index> {
         return Long.compare(value, other.value);
     }
 
+    // The generated method is slow until it is fully compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Index that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
+    }
+
     @Override
     public String toString() {
         return Long.toString(value);

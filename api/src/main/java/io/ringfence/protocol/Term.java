@@ -40,6 +40,17 @@ public record Term(long value) implements Comparable<Term> {
         return Long.compare(value, other.value);
     }
 
+    // The generated method is slow until it is fully compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Term that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
+    }
+
     @Override
     public String toString() {
         return Long.toString(value);

@@ -24,18 +24,21 @@ import java.util.Optional;
 final class PlainEntries {
     private PlainEntries() {}
 
-    /** A content qualifies if it equals what {@link #decode} builds, so no field gets lost. */
+    /** A content qualifies if it has only the fields that {@link #decode} reads. */
     static byte[] encode(Entry entry) {
         if (entry.content() instanceof Content.Command c
-                && c.equals(new Content.Command(c.payload()))) {
+                && c.session().isEmpty()
+                && c.metadata().isEmpty()) {
             return head(entry, c.payload().size())
                     .bytes(Proto.Entry.COMMAND_FIELD_NUMBER, c.payload())
                     .toByteArray();
         }
         return entry.content() instanceof Content.Decided c
-                        && c.equals(
-                                new Content.Decided(
-                                        c.events(), c.reply(), Optional.empty(), c.session()))
+                        && c.refusal().isEmpty()
+                        && c.effects().isEmpty()
+                        && c.metadata().isEmpty()
+                        && c.commandType().isEmpty()
+                        && c.changeBytes() == 0
                 ? encode(entry, c)
                 : null;
     }
