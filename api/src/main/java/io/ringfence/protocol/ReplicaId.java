@@ -7,7 +7,7 @@ package io.ringfence.protocol;
  */
 public record ReplicaId(String name) implements Comparable<ReplicaId> {
     public ReplicaId {
-        if (name.isEmpty() || name.length() > 64 || !name.chars().allMatch(ReplicaId::isPlain)) {
+        if (name.isEmpty() || name.length() > 64 || !isPlain(name)) {
             throw new IllegalArgumentException(
                     "a replica id must be 1 to 64 of the characters a-z A-Z 0-9 _ -, but was '"
                             + name
@@ -19,7 +19,12 @@ public record ReplicaId(String name) implements Comparable<ReplicaId> {
         return new ReplicaId(name);
     }
 
-    private static boolean isPlain(int c) {
+    private static boolean isPlain(String name) {
+        for (int i = 0; i < name.length(); i++) if (!isPlain(name.charAt(i))) return false;
+        return true;
+    }
+
+    private static boolean isPlain(char c) {
         boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
         return letter || (c >= '0' && c <= '9') || c == '_' || c == '-';
     }

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.internal.identity.GroupIdentity;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -44,8 +45,8 @@ final class PartitionCount {
     }
 
     /** {@code Done} with the number, or {@code Rejected}. */
-    CompletionStage<Outcome<Integer>> within(Deadline deadline) {
-        if (!groups.of(group).equals(checked)) onOtherGroup();
+    CompletableFuture<Outcome<Integer>> within(Deadline deadline) {
+        if (!Objects.equals(groups.of(group), checked)) onOtherGroup();
         CompletableFuture<Outcome<Integer>> known = attempt;
         if (known.getNow(null) instanceof Outcome.Done<Integer>) return known;
         Outcome<Integer> late = known.getNow(notYet("no node has responded"));

@@ -26,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -166,13 +165,15 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
 
     private CompletionStage<Outcome<R>> withCount(
             Deadline deadline, IntFunction<CompletionStage<Outcome<R>>> then) {
-        return count.within(deadline)
-                .thenCompose(
-                        known ->
-                                known instanceof Outcome.Done<Integer> done
-                                        ? then.apply(done.result())
-                                        : CompletableFuture.completedFuture(
-                                                Requester.notDone(known)));
+        CompletableFuture<Outcome<Integer>> number = count.within(deadline);
+        if (number.getNow(null) instanceof Outcome.Done<Integer> done) {
+            return then.apply(done.result());
+        }
+        return number.thenCompose(
+                known ->
+                        known instanceof Outcome.Done<Integer> done
+                                ? then.apply(done.result())
+                                : CompletableFuture.completedFuture(Requester.notDone(known)));
     }
 
     /** Sends the request again if it was rejected because a restore has changed the number. */
@@ -181,7 +182,7 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
             String its,
             Deadline deadline,
             IntFunction<CompletionStage<Outcome<R>>> send) {
-        return unlessStopping(() -> send.apply(Partition.of(its, used)))
+        return unlessStopping(send, Partition.of(its, used))
                 .thenCompose(
                         outcome ->
                                 isWorthRerouting(outcome, used, its)
@@ -207,9 +208,10 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
     }
 
     /** An actor system that is terminating starts no more actors. */
-    private CompletionStage<Outcome<R>> unlessStopping(Supplier<CompletionStage<Outcome<R>>> send) {
+    private CompletionStage<Outcome<R>> unlessStopping(
+            IntFunction<CompletionStage<Outcome<R>>> send, int partition) {
         try {
-            return send.get();
+            return send.apply(partition);
         } catch (IllegalStateException e) {
             return Requester.rejected(
                     new Rejection.NotServing("this node stops: " + e.getMessage()));
@@ -220,7 +222,7 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
     public CompletionStage<List<Outcome<R>>> queryAll(C query, Duration within) {
         Deadline deadline = Deadline.after(within);
         IntFunction<CompletionStage<Outcome<R>>> one =
-                n -> unlessStopping(() -> partition(n).query(query, deadline.left()));
+                n -> unlessStopping(p -> partition(p).query(query, deadline.left()), n);
         return count.within(deadline)
                 .thenCompose(
                         known ->

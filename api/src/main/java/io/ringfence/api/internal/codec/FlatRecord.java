@@ -189,7 +189,7 @@ final class FlatRecord {
 
     /** For JSON that {@link #starts} like this record. */
     Object read(byte[] json, boolean checking) {
-        Object[] values = blanks.clone();
+        Object[] values = Arrays.copyOf(blanks, blanks.length);
         int at = head.length;
         for (Component each : components) {
             boolean first = at == head.length;

@@ -41,6 +41,7 @@ public final class FifoExecutor extends ExecutorServiceConfigurator {
     private static final class InOrder extends AbstractExecutorService {
         private final ExecutorService pool;
         private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        private final Runnable runOldest = this::runOldest;
 
         InOrder(ExecutorService pool) {
             this.pool = pool;
@@ -50,7 +51,7 @@ public final class FifoExecutor extends ExecutorServiceConfigurator {
         public void execute(Runnable task) {
             tasks.add(task);
             try {
-                pool.execute(this::runOldest);
+                pool.execute(runOldest);
             } catch (RejectedExecutionException e) {
                 if (tasks.remove(task)) throw e;
                 // The call for a later task has run this one, so that task is left.

@@ -296,7 +296,8 @@ final class Applier<S, C, R> {
                 metrics.calls().exit();
             }
             if (isWanted(entry)) {
-                reply.map(this::result).or(() -> markerResult(entry)).ifPresent(results::add);
+                if (reply.isPresent()) results.add(result(reply.get()));
+                else markerResult(entry).ifPresent(results::add);
             }
             if (results.size() == RESULTS_MAX) results = sendResults(results);
         }
@@ -329,7 +330,8 @@ final class Applier<S, C, R> {
     }
 
     private boolean isWanted(Entry entry) {
-        return leaderRequests.results().filter(l -> l.epoch().equals(entry.epoch())).isPresent();
+        Optional<ReplicaMessage.ReportResults> wanted = leaderRequests.results();
+        return wanted.isPresent() && wanted.get().epoch().equals(entry.epoch());
     }
 
     private void answerQueries() {

@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * Holds messages back while the replica writes or recovers, and then delivers them in order, one by
@@ -122,7 +121,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
                 && (bytes == 0 || waitingBytes < capacity.bytes().getAsLong())) {
             waiting.add(command);
             waitingBytes += bytes;
-            if (isAppend(command)) offerAppends(waiting.stream());
+            if (isAppend(command)) offerAppends(new ArrayList<>());
         } else {
             context.asJava().getSystem().deadLetters().tell(command);
         }
@@ -161,7 +160,7 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
             ReplicaMessage command,
             ReceiveTarget<ReplicaMessage> replica) {
         Behavior<ReplicaMessage> after = replica.apply(context, command);
-        if (!open) offerAppends(Stream.concat(Stream.of(newest(command)), waiting.stream()));
+        if (!open) offerAppends(addAppend(newest(command), new ArrayList<>()));
         return after;
     }
 
@@ -170,11 +169,18 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         return all.messages().get(all.messages().size() - 1);
     }
 
-    private void offerAppends(Stream<ReplicaMessage> commands) {
-        ahead.accept(
-                commands.filter(Inbox::isAppend)
-                        .map(m -> (Message.Append) ((Deliver) m).message())
-                        .toList());
+    /** Offers those appends, followed by the waiting ones. */
+    private void offerAppends(List<Message.Append> appends) {
+        for (ReplicaMessage each : waiting) addAppend(each, appends);
+        ahead.accept(appends);
+    }
+
+    private static List<Message.Append> addAppend(
+            ReplicaMessage command, List<Message.Append> appends) {
+        if (command instanceof Deliver m && m.message() instanceof Message.Append append) {
+            appends.add(append);
+        }
+        return appends;
     }
 
     /** Appends that waited together are written together. */

@@ -45,6 +45,7 @@ import io.ringfence.protocol.internal.session.Sessions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -66,6 +67,7 @@ public final class Machine<S, C, R> {
     private final MachineCalls calls;
     private final AppliedDigest appliedDigest = new AppliedDigest();
     private final MachineQueries<S, C, R> queries;
+    private final Consumer<Throwable> changeFailed = this::logChangeFailure;
     private S state;
     private Sessions sessions = Sessions.NONE;
     private PendingEffects effects = PendingEffects.NONE;
@@ -364,6 +366,7 @@ public final class Machine<S, C, R> {
         if (!decided.events().isEmpty()) {
             change(entry, decided.events(), machine, computed);
         }
+        if (decided.effects().isEmpty() && computed.isEmpty()) return;
         UnaryOperator<Payload> published =
                 old.isPresent() ? UnaryOperator.identity() : machine::published;
         effects =
@@ -387,20 +390,24 @@ public final class Machine<S, C, R> {
         EventCodec<E> reader = old.isPresent() ? old.get().events(machine) : machine.events();
         List<E> events = calls.decode(reader, entry, encoded);
         S after =
-                computed.map(this::own)
-                        .filter(shared.storage()::isReadable)
-                        .orElseGet(() -> calls.fold(machine, before, events));
+                computed.isPresent() && shared.storage().isReadable(computed.get().state())
+                        ? own(computed.get())
+                        : calls.fold(machine, before, events);
         state = after;
         Optional<DeferredChange<R>> deferred = shared.storage().deferredChange(events, after);
         if (deferred.isPresent()) {
-            changes.addDeferred(entry.id(), deferred.get(), e -> errors().log(CHANGING, e));
+            changes.addDeferred(entry.id(), deferred.get(), changeFailed);
         } else {
             addChange(entry, () -> machine.definition().change(before, context, events, after));
         }
     }
 
+    private void logChangeFailure(Throwable cause) {
+        errors().log(CHANGING, cause);
+    }
+
     private void addChange(Entry entry, Supplier<Optional<R>> change) {
-        changes.add(entry.id(), change, e -> errors().log(CHANGING, e));
+        changes.add(entry.id(), change, changeFailed);
     }
 
     @SuppressWarnings("unchecked") // the local leader got its initial state from this machine

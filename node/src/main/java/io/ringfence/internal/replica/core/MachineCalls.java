@@ -36,7 +36,7 @@ final class MachineCalls {
         Object read = entry.takeDecoded();
         if (read != null) return (List<E>) read;
         try {
-            List<E> decoded = new ArrayList<>();
+            List<E> decoded = new ArrayList<>(events.size());
             for (Payload event : events) decoded.add(codec.decode(event.toByteArray()));
             return decoded;
         } catch (Throwable e) {

@@ -71,6 +71,7 @@ import io.ringfence.protocol.internal.values.Follower;
 import io.ringfence.protocol.internal.values.LeaderId;
 import io.ringfence.protocol.internal.values.Program;
 import io.ringfence.protocol.internal.values.SnapshotSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -273,7 +274,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         if (first.message() instanceof Message.FromLeader m) {
             knownLeaders.remember(m.leader(), first.leader());
         }
-        List<Message> messages = deliveries.stream().map(Deliver::message).toList();
+        List<Message> messages = new ArrayList<>(deliveries.size());
+        for (Deliver each : deliveries) messages.add(each.message());
         if (refusesBootstrap(state, messages)) return Effect().none();
         catchUpWithTime();
         volatileState = logKeeper.limited(state, volatileState);

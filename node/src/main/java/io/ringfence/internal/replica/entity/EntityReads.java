@@ -69,7 +69,7 @@ final class EntityReads<C> implements ReadAhead<C> {
         private Optional<String> missing = Optional.empty();
 
         boolean isLoaded(EntityMap state, Optional<String> id) {
-            missing = id.filter(each -> !isLoaded(state, each));
+            missing = id.isPresent() && isLoaded(state, id.get()) ? Optional.empty() : id;
             return missing.isEmpty();
         }
 

@@ -24,7 +24,9 @@ public record KeyCheck(StateMachine<?, ?, ?> machine) {
         List<ClientRequest> admitted = new ArrayList<>(requests.size());
         for (ClientRequest each : requests) {
             try {
-                keyedQuery(each.operation()).ifPresent(sourced::requireOwn);
+                if (each.operation().keyed()) {
+                    keyedQuery(each.operation()).ifPresent(sourced::requireOwn);
+                }
                 admitted.add(each);
             } catch (Throwable e) {
                 Rejection why = new Rejection.Failed(FailureText.of(e));
@@ -35,7 +37,7 @@ public record KeyCheck(StateMachine<?, ?, ?> machine) {
     }
 
     private static Optional<Payload> keyedQuery(Operation operation) {
-        if (!operation.keyed()) return Optional.empty();
+
         if (operation instanceof Operation.Query) return Optional.of(operation.payload());
         return WatchFormat.watch(operation.payload()) instanceof WatchFormat.ChangesWatch watch
                 ? Optional.of(watch.query())

@@ -16,7 +16,9 @@ import scala.jdk.javaapi.CollectionConverters;
 /** One actor's write request to the journal. Sends the responses to that actor. */
 record JournalWrite(WriteMessages request, List<JournalInsert.Row> rows) {
     long bytes() {
-        return rows.stream().mapToLong(row -> row.payload().length).sum();
+        long bytes = 0;
+        for (JournalInsert.Row row : rows) bytes += row.payload().length;
+        return bytes;
     }
 
     void succeeded(ActorRef journal) {

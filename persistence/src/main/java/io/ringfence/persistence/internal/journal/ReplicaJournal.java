@@ -162,7 +162,9 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
 
     private void write(List<JournalWrite> batch) {
         try {
-            insert.write(connection, batch.stream().flatMap(w -> w.rows().stream()).toList());
+            List<JournalInsert.Row> rows = new ArrayList<>();
+            for (JournalWrite each : batch) rows.addAll(each.rows());
+            insert.write(connection, rows);
         } catch (SQLException | RuntimeException e) {
             releaseConnection(e);
             // The batch was rolled back. Retry separately, so that only the faulty write fails.

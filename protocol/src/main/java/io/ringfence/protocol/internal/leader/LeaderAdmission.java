@@ -68,7 +68,7 @@ final class LeaderAdmission {
     }
 
     private static boolean passes(LeaderStep step, long request, Optional<Rejection> why) {
-        why.ifPresent(rejection -> step.act(new LeaderAction.Reject(request, rejection)));
+        if (why.isPresent()) step.act(new LeaderAction.Reject(request, why.get()));
         return why.isEmpty();
     }
 

@@ -10,6 +10,7 @@ import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.protocol.internal.effects.Freeze;
+import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.leader.DeferredRequests.Request;
 import io.ringfence.protocol.internal.log.Content;
@@ -263,7 +264,7 @@ final class LeaderCommands {
 
     private void propose(LeaderStep step, Propose m, long stamp) {
         Replication r = step.replication();
-        Optional<String> early = Envelope.of(m.metadata()).flatMap(e -> whyEarly(r.log(), e));
+        Optional<String> early = whyEarly(r.log(), m.metadata());
         if (early.isPresent()) {
             step.act(new LeaderAction.Reject(m.request(), overloaded(step, early.get())));
             return;
@@ -288,8 +289,9 @@ final class LeaderCommands {
     }
 
     /** Why a message has to wait for an upgrade of this partition. */
-    private static Optional<String> whyEarly(Log log, Envelope message) {
-        if (log.version() >= message.version()) return Optional.empty();
+    private static Optional<String> whyEarly(Log log, Metadata metadata) {
+        Envelope message = Envelope.of(metadata).orElse(null);
+        if (message == null || log.version() >= message.version()) return Optional.empty();
         return Optional.of(
                 "the sender uses state machine version "
                         + message.version()

@@ -45,6 +45,11 @@ final class LeaderGrowth {
     }
 
     Optional<String> refusal(LeaderStep step, Payload command, SpeculativeState.Prepared prepared) {
+        if (prepared.entry().content() instanceof Content.Decided c
+                && c.effects().isEmpty()
+                && !GroupHeap.of(step.state()).level().isAtLeast(HeapLevel.FULL)) {
+            return Optional.empty();
+        }
         Replication r = step.replication();
         SpeculativeState ahead = r.ahead().orElseThrow();
         Supplier<Growth> growth = () -> ahead.growth(command, prepared);

@@ -382,7 +382,7 @@ public final class Log {
 
     private static void checkFollows(EntryId last, long stamp, Entry entry) {
         Invariants.check(
-                entry.index().equals(last.index().next()),
+                entry.index().minus(last.index()) == 1,
                 "entries follow one another by index",
                 last,
                 entry.id());
@@ -392,7 +392,7 @@ public final class Log {
                 last,
                 entry.id());
         Invariants.check(
-                entry.stampMillis() >= stamp, "stamps never fall along a log", stamp, entry.id());
+                entry.stampMillis() >= stamp, "stamps never fall along a log", last, entry.id());
     }
 
     private static void checkRises(

@@ -357,7 +357,7 @@ public record DecidingState<S>(
         }
         Content.Decided content = content(decision, session, decision.effects(), metadata);
         Remembered what = Remembered.of(command.id(), content);
-        Sessions after = session.map(s -> admitted.remember(s, what)).orElse(admitted);
+        Sessions after = session.isPresent() ? admitted.remember(session.get(), what) : admitted;
         return appended(command.id(), command.stampMillis(), content, decision, after);
     }
 
@@ -404,7 +404,9 @@ public record DecidingState<S>(
     }
 
     private List<Payload> published(List<Payload> events, EntryEffects decided) {
-        return decided.published(events, machine::published);
+        return decided.outboxes().isEmpty()
+                ? List.of()
+                : decided.published(events, machine::published);
     }
 
     /** Empty unless the decision is a refusal. */

@@ -18,6 +18,16 @@ public final class Invariants {
         }
     }
 
+    /** Like the general form, without an array for each call. */
+    public static void check(boolean holds, String sentence, Object value) {
+        if (!holds) check(false, sentence, new Object[] {value});
+    }
+
+    /** Like the general form, without an array for each call. */
+    public static void check(boolean holds, String sentence, Object first, Object second) {
+        if (!holds) check(false, sentence, new Object[] {first, second});
+    }
+
     /** Throws {@link Violation} unless {@code holds}; values are rendered only then. */
     public static void check(boolean holds, String sentence, Object... values) {
         if (!holds) {
