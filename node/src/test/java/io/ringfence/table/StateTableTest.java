@@ -363,27 +363,19 @@ class StateTableTest {
         var table = StateTable.of("ledgers", Ledger.First.class, model.source());
         added.add(books.addTable(table));
         List<Ledger.Lines> states = new ArrayList<>(List.of(new Ledger.First().empty()));
-        Supplier<EntryId> edit =
-                () -> {
-                    long seed = states.size();
-                    states.add(states.get(states.size() - 1).changed(seed));
-                    var change = new Ledger.Edit("l", Ledger.Action.CHANGE, seed);
-                    var outcome = ledgers.submit(change, TIMEOUT).toCompletableFuture().join();
-                    return ((Outcome.Done<Void>) outcome).at();
-                };
         String sum = "SELECT state->>'sum' FROM ledgers";
 
-        EntryId first = edit.get();
-        edit.get();
-        EntryId spliced = edit.get();
+        EntryId first = edit(states);
+        edit(states);
+        EntryId spliced = edit(states);
         assertThat(table.await("l", spliced, TIMEOUT)).isTrue();
         assertThat(writeAt(replica, spliced)).isEqualTo(EntityEvent.Write.SPLICE);
         assertThat(model.strings(sum)).containsExactly(String.valueOf(states.get(3).sum()));
 
         // After an outage the table needs a state that the snapshot has replaced.
         model.execute("ALTER TABLE ledgers RENAME state TO away");
-        for (int i = 0; i < 5; i++) edit.get();
-        EntryId last = edit.get();
+        for (int i = 0; i < 5; i++) edit(states);
+        EntryId last = edit(states);
         awaitSnapshot(books);
         model.execute("ALTER TABLE ledgers RENAME away TO state");
         assertThat(table.await("l", last, TIMEOUT)).isTrue();
@@ -400,8 +392,17 @@ class StateTableTest {
                 books.addTable(
                         StateTable.of("audited", Ledger.First.class, model.source())
                                 .withHistory(YEAR)));
-        edit.get();
-        assertThat(writeAt(replica, edit.get())).isEqualTo(EntityEvent.Write.PUT);
+        edit(states);
+        assertThat(writeAt(replica, edit(states))).isEqualTo(EntityEvent.Write.PUT);
+    }
+
+    /** Changes the ledger, and adds its expected state to those. */
+    private static EntryId edit(List<Ledger.Lines> states) {
+        long seed = states.size();
+        states.add(states.get(states.size() - 1).changed(seed));
+        var change = new Ledger.Edit("l", Ledger.Action.CHANGE, seed);
+        var outcome = host.entities(Ledger.First.class).submit(change, TIMEOUT);
+        return ((Outcome.Done<Void>) outcome.toCompletableFuture().join()).at();
     }
 
     private static EntityEvent.Write writeAt(GroupContext replica, EntryId at) {
