@@ -20,6 +20,7 @@ import io.ringfence.api.RingfenceClient;
 import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.entities.Crate;
 import io.ringfence.entities.Crate.Fill;
+import io.ringfence.entities.Ledger;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.ReplicaFiles;
@@ -27,20 +28,25 @@ import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows entities of the largest size through three nodes that have the smallest buffers. */
+/**
+ * Follows entities of the largest size, and ledgers whose writes are splices, through three nodes
+ * that have the smallest buffers.
+ */
 @Tag("ci")
 class LargeEntityTest {
     private static final Group<?, ?, ?> GROUP =
-            Group.of("depot", new Crate()).withVoters("r1", "r2", "r3");
+            Group.of("depot", new Crate(), new Ledger.First()).withVoters("r1", "r2", "r3");
     private static final Config SETTINGS =
             ConfigFactory.parseString(
                             "ringfence { heap.budget = 4 MiB, snapshots { tail-size = 0, held-size"
@@ -50,6 +56,8 @@ class LargeEntityTest {
 
     @TempDir Path root;
     private final Terminal terminal = new Terminal();
+    private final Map<String, Ledger.Lines> ledgers = new HashMap<>();
+    private long seed;
     private TestHosts hosts;
     private OperatorHttp server;
 
@@ -66,8 +74,15 @@ class LargeEntityTest {
             server = started;
             aServiceWritesReadsAndWatches();
             anOperatorExportsImportsAndRepairs();
+            String erased = anOperatorInspectsAndErasesLedgers();
             aNodeCatchesUpAndReplacesAnother();
+            edit("kept");
             online("backup", root.resolve("backup").toString());
+            try (Stream<Path> files = Files.walk(root.resolve("backup"))) {
+                assertThat(files.filter(Files::isRegularFile))
+                        .anyMatch(file -> ReplicaFiles.contains(file, lastText("kept")))
+                        .noneMatch(file -> ReplicaFiles.contains(file, erased));
+            }
         }
         hosts.crashAll();
         aBackupIsRestored();
@@ -132,6 +147,40 @@ class LargeEntityTest {
         assertThat(done(at("r1").state("a", TIMEOUT))).hasSize(FULL.length() - 1);
     }
 
+    /** Changes the ledger a few times, and compares it with its model on another node. */
+    private void edit(String key) {
+        var client = hosts.host("r2").entities(Ledger.First.class);
+        for (int i = 0; i < 5; i++) {
+            ledgers.put(key, ledgers.getOrDefault(key, new Ledger.First().empty()).changed(++seed));
+            done(client.submit(new Ledger.Edit(key, Ledger.Action.CHANGE, seed), TIMEOUT));
+        }
+        assertThat(ledgers.get(key).lines()).as("enough for splices").hasSizeGreaterThan(30);
+        assertThat(done(hosts.host("r3").entities(Ledger.First.class).state(key, TIMEOUT)))
+                .isEqualTo(ledgers.get(key));
+    }
+
+    private String lastText(String key) {
+        List<Ledger.Line> lines = ledgers.get(key).lines();
+        return lines.get(lines.size() - 1).text().substring(1);
+    }
+
+    /** Returns a text of the erased ledger. */
+    private String anOperatorInspectsAndErasesLedgers() {
+        edit("kept");
+        edit("gone");
+        assertThat(online("inspect", "entity", "ledger", "kept"))
+                .contains(ledgers.get("kept").sum() + "", "Edit");
+        assertThat(online("export", "ledger")).contains(lastText("kept"), lastText("gone"));
+
+        online("erase", "ledger", "gone");
+
+        edit("kept");
+        assertThat(online("export", "ledger"))
+                .contains(lastText("kept"))
+                .doesNotContain(lastText("gone"));
+        return lastText("gone");
+    }
+
     /** The writes are several times what a log may hold, so r3 needs a snapshot. */
     private void aNodeCatchesUpAndReplacesAnother() {
         hosts.stop("r3");
@@ -166,6 +215,8 @@ class LargeEntityTest {
                 TestHosts.alone(GROUP.withVoters("r1"), data, SETTINGS).start()) {
             var crates = host.entities(Crate.class);
             assertThat(done(crates.count("", TIMEOUT))).isEqualTo(7);
+            assertThat(done(host.entities(Ledger.First.class).scan("", "", 9, TIMEOUT)))
+                    .isEqualTo(Map.of("kept", ledgers.get("kept")));
             assertThat(done(crates.state("c4", TIMEOUT)).equals(FULL)).isTrue();
         }
     }
