@@ -28,6 +28,7 @@ public final class PostgresTimes {
     public static String iso(Class<?> type, String text) {
         if (type == Duration.class || type == Period.class) return interval(type, text);
         if (type != LocalDateTime.class && !WITH_OFFSET.contains(type)) return text;
+        if (text.endsWith("Z") && text.indexOf(' ') < 0) return text;
         return OFFSET_IN_HOURS.matcher(SPACE.matcher(text).replaceFirst("T")).replaceFirst("$0:00");
     }
 
