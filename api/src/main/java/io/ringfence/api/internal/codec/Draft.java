@@ -60,7 +60,7 @@ final class Draft implements ContainerReader.Sink {
     /** The positions of the changes. */
     private final int[] changes;
 
-    /** In the order of the JSON. Reading replaces each change by its decoded copy. */
+    /** In the order of the JSON. Reading may replace each change by its decoded copy. */
     private final Object[] items;
 
     private final List<Object> read = new ArrayList<>();
@@ -192,18 +192,39 @@ final class Draft implements ContainerReader.Sink {
         Shell.require(read.size() == changes.length * step);
         Object[] replaced = new Object[read.size()];
         for (int i = 0; i < replaced.length; i++) {
-            int at = changes[i / step] * step + i % step;
-            replaced[i] = items[at];
+            replaced[i] = items[changes[i / step] * step + i % step];
             shell.requireSame(replaced[i], read.get(i));
-            items[at] = read.get(i);
         }
-        boolean untouched = base != null && items == base.span().items();
-        Object container = untouched ? written : patched(empty, replaced);
-        if (container == null) container = filler.filled(this::addTo);
-        Shell.require(isLikeWritten(container, replaced));
+        Object container = written;
+        if (standsForItself(empty, replaced)) {
+            Shell.require(isLikeWritten(written, read.toArray()));
+        } else {
+            for (int i = 0; i < replaced.length; i++) {
+                items[changes[i / step] * step + i % step] = read.get(i);
+            }
+            container = patched(empty, replaced);
+            if (container == null) container = filler.filled(this::addTo);
+            Shell.require(isLikeWritten(container, replaced));
+        }
         span = spanOf(container);
         shell.readAs(written, span);
         return container;
+    }
+
+    /**
+     * Whether the written container is as good as a decoded one. It is if it is the earlier one, or
+     * if nothing in it can change, and decoding has given its class before. A constructor that
+     * calls {@code Set.copyOf} then copies nothing.
+     */
+    private boolean standsForItself(Object empty, Object[] replaced) {
+        if (base == null) return false;
+        if (items == base.span().items()) return true;
+        return written.getClass() == base.span().container().getClass()
+                && Witness.isPersistent(written)
+                && inner.isEmpty()
+                && Difference.behaveAlike(written, empty)
+                && Arrays.stream(replaced).noneMatch(Witness::isMutable)
+                && read.stream().noneMatch(Witness::isMutable);
     }
 
     /** A copy that shares most of a persistent container; null for any other. */
@@ -247,13 +268,13 @@ final class Draft implements ContainerReader.Sink {
     }
 
     /** What {@link Difference} requires of two containers, besides the same elements. */
-    private boolean isLikeWritten(Object container, Object[] replaced) {
+    private boolean isLikeWritten(Object container, Object[] changed) {
         Collection<?> keys =
                 container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container;
         if (keys.size() != from.length || !Difference.behaveAlike(written, container)) return false;
         if (!(keys instanceof Set) || Order.isDefined(written)) return true;
-        for (int i = 0; i < replaced.length; i += place.itemsPerElement()) {
-            if (!keys.contains(replaced[i])) return false;
+        for (int i = 0; i < changed.length; i += place.itemsPerElement()) {
+            if (!keys.contains(changed[i])) return false;
         }
         return true;
     }

@@ -60,11 +60,7 @@ public final class KnownJson<T> {
 
     /** Whether any part of that value can be changed in place. */
     public static boolean isMutable(Object value) {
-        try {
-            return Witness.of(value, Span.NONE) != null;
-        } catch (Witness.Opaque e) {
-            return true;
-        }
+        return Witness.isMutable(value);
     }
 
     public T value() {

@@ -109,6 +109,14 @@ final class Witness {
         return isPersistent(container) ? all(parts) : new Witness(container, items, parts);
     }
 
+    static boolean isMutable(Object value) {
+        try {
+            return of(value, Span.NONE) != null;
+        } catch (Opaque e) {
+            return true;
+        }
+    }
+
     static boolean isPersistent(Object container) {
         return Mutability.of(container.getClass()).sort() == Mutability.Sort.PERSISTENT;
     }

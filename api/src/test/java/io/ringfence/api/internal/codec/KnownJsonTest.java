@@ -116,6 +116,25 @@ class KnownJsonTest {
         }
     }
 
+    record Members(Set<String> copied, Set<String> plain) {
+        Members {
+            copied = Set.copyOf(copied);
+        }
+    }
+
+    @Test
+    void anImmutableSetIsKeptOnlyWhereDecodingGivesOne() {
+        Set<String> names = new HashSet<>(many(i -> "member-" + i));
+        KnownJson<Members> known = known(new Members(names, names));
+        names.add("another");
+        Members changed = new Members(names, Set.copyOf(names));
+
+        Members kept = next(known, any -> changed).value();
+
+        assertThat(kept.copied()).isSameAs(changed.copied());
+        assertThat(kept.plain().add("yet another")).isTrue();
+    }
+
     static final class Box {
         int count;
         byte[] photo = {1};
