@@ -1,58 +1,46 @@
 package io.ringfence.api.internal.codec;
 
+import static io.ringfence.api.internal.codec.FlatValue.has;
+import static io.ringfence.api.internal.codec.FlatValue.utf8;
+
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Writes and reads the JSON of a record whose components are texts, integers and booleans, with
- * exactly Jackson's bytes (ADR 0055). The result is null for anything unusual, such as an escape or
- * a constructor that throws: Jackson then does the work, and reports the errors.
+ * Writes and reads the JSON of a record whose components are {@link FlatValue}s, with exactly
+ * Jackson's bytes (ADR 0055). It gives up at anything unusual, such as an escape or a constructor
+ * that throws: Jackson then does the work, and reports the errors.
  */
-final class FlatRecord {
-    /** What a missing field is read as. */
-    private static final Map<Class<?>, Optional<Object>> BLANKS =
-            Map.of(
-                    String.class,
-                    Optional.empty(),
-                    long.class,
-                    Optional.of(0L),
-                    int.class,
-                    Optional.of(0),
-                    boolean.class,
-                    Optional.of(false));
-
-    /** Longer numbers may overflow. */
-    private static final int DIGITS_MAX = 18;
-
-    private static final byte[] TRUE = utf8("true");
-    private static final byte[] FALSE = utf8("false");
+final class FlatRecord implements FlatValue {
+    /** Also ends a record that contains itself. */
+    private static final int DEPTH_MAX = 4;
 
     /**
      * @param label the name with its quotes and its colon
      * @param position among the parameters of the constructor
      */
     private record Component(
-            byte[] label, BeanPropertyWriter getter, Class<?> type, int position) {}
+            byte[] label, BeanPropertyWriter getter, FlatValue type, int position) {}
 
     private final byte[] head;
     private final byte[] tail;
     private final Component[] components;
     private final Constructor<?> constructor;
+
+    /** What the missing fields are read as. */
     private final Object[] blanks;
 
     private FlatRecord(String name, List<Component> components, Constructor<?> constructor) {
@@ -62,7 +50,7 @@ final class FlatRecord {
         this.constructor = constructor;
         this.blanks =
                 Stream.of(constructor.getParameterTypes())
-                        .map(type -> BLANKS.get(type).orElse(null))
+                        .map(type -> type.isPrimitive() ? ClassUtil.defaultValue(type) : null)
                         .toArray();
     }
 
@@ -73,12 +61,24 @@ final class FlatRecord {
      */
     static FlatRecord of(Class<?> type, String name, SerializerProvider jackson)
             throws JsonMappingException, NoSuchMethodException {
+        return of(type, name, jackson, 1);
+    }
+
+    private static FlatRecord of(Class<?> type, String name, SerializerProvider jackson, int depth)
+            throws JsonMappingException, NoSuchMethodException {
         List<RecordComponent> declared = List.of(type.getRecordComponents());
         List<String> names = declared.stream().map(RecordComponent::getName).toList();
         Class<?>[] types = declared.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
-        if (!BLANKS.keySet().containsAll(List.of(types)) || !isPlain(name + names)) return null;
+        FlatValue[] values = new FlatValue[types.length];
+        for (int i = 0; i < types.length; i++) {
+            values[i] =
+                    types[i].isRecord() ? nested(types[i], jackson, depth) : FlatValue.of(types[i]);
+            if (values[i] == null) return null;
+        }
         JsonSerializer<Object> writer = jackson.findValueSerializer(type);
-        if (writer.getClass() != BeanSerializer.class) return null;
+        if (writer.getClass() != BeanSerializer.class || !FlatValue.isPlain(name + names)) {
+            return null;
+        }
         List<Component> components = new ArrayList<>();
         for (Iterator<PropertyWriter> all = writer.properties(); all.hasNext(); ) {
             BeanPropertyWriter each = (BeanPropertyWriter) all.next();
@@ -86,7 +86,7 @@ final class FlatRecord {
             if (position < 0) return null;
             components.add(
                     new Component(
-                            utf8("\"" + each.getName() + "\":"), each, types[position], position));
+                            utf8("\"" + each.getName() + "\":"), each, values[position], position));
         }
         Constructor<?> constructor = type.getDeclaredConstructor(types);
         return components.size() == types.length && constructor.trySetAccessible()
@@ -94,45 +94,17 @@ final class FlatRecord {
                 : null;
     }
 
-    /** Whether a component may have that type, or its primitive type. */
-    static boolean isScalar(Class<?> type) {
-        return BLANKS.containsKey(unboxed(type));
+    private static FlatRecord nested(Class<?> type, SerializerProvider jackson, int depth)
+            throws JsonMappingException, NoSuchMethodException {
+        boolean plain =
+                depth < DEPTH_MAX
+                        && Annotations.of(type).findAny().isEmpty()
+                        && jackson.findTypeSerializer(jackson.constructType(type)) == null;
+        return plain ? of(type, null, jackson, depth + 1) : null;
     }
 
-    private static Class<?> unboxed(Class<?> type) {
-        if (type == Long.class) return long.class;
-        if (type == Integer.class) return int.class;
-        return type == Boolean.class ? boolean.class : type;
-    }
-
-    /** Writes a value of a {@link #isScalar} type by itself. */
-    static byte[] writeScalar(Object value) {
-        if (!(value instanceof String text)) return utf8(value.toString());
-        return isPlain(text) ? utf8("\"".concat(text).concat("\"")) : null;
-    }
-
-    /** Reads a value of a {@link #isScalar} type by itself. */
-    static Object readScalar(byte[] json, Class<?> type) {
-        if (type == Boolean.class && Arrays.equals(json, FALSE)) return false;
-        Object[] value = new Object[1];
-        int end = read(json, 0, new Component(null, null, unboxed(type), 0), value);
-        return end == json.length ? value[0] : null;
-    }
-
-    /** Whether Jackson writes the text without an escape. */
-    private static boolean isPlain(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c < ' ' || c == '"' || c == '\\' || Character.isSurrogate(c)) return false;
-        }
-        return true;
-    }
-
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    byte[] write(Object record) {
+    @Override
+    public byte[] write(Object record) {
         byte[][] values = new byte[components.length][];
         int size = 0;
         for (int i = 0; i < values.length; i++) {
@@ -144,13 +116,9 @@ final class FlatRecord {
                 return null;
             }
             if (Objects.equals(value, blanks[each.position()])) continue;
-            if (value instanceof String text && !isPlain(text)) return null;
-            values[i] = utf8(value.toString());
-            size +=
-                    (size > 0 ? 1 : 0)
-                            + each.label().length
-                            + values[i].length
-                            + (value instanceof String ? 2 : 0);
+            values[i] = each.type().write(value);
+            if (values[i] == null) return null;
+            size += (size > 0 ? 1 : 0) + each.label().length + values[i].length;
         }
         return join(values, head.length + size + tail.length);
     }
@@ -161,12 +129,9 @@ final class FlatRecord {
         int at = put(json, 0, head);
         for (int i = 0; i < values.length; i++) {
             if (values[i] == null) continue;
-            boolean quoted = components[i].type() == String.class;
             if (at > head.length) json[at++] = ',';
             at = put(json, at, components[i].label());
-            if (quoted) json[at++] = '"';
             at = put(json, at, values[i]);
-            if (quoted) json[at++] = '"';
         }
         put(json, at, tail);
         return json;
@@ -177,35 +142,31 @@ final class FlatRecord {
         return at + part.length;
     }
 
-    private static boolean has(byte[] json, int at, byte[] part) {
-        int end = at + part.length;
-        return end <= json.length && Arrays.equals(json, at, end, part, 0, part.length);
-    }
-
-    /** Whether the JSON starts like that of this record. */
-    boolean starts(byte[] json) {
-        return has(json, 0, head);
-    }
-
-    /** For JSON that {@link #starts} like this record. */
-    Object read(byte[] json, boolean checking) {
+    @Override
+    public int read(byte[] json, int start, boolean checking, Object[] into, int place) {
+        if (!has(json, start, head)) return -1;
         Object[] values = Arrays.copyOf(blanks, blanks.length);
-        int at = head.length;
+        int at = start + head.length;
         for (Component each : components) {
-            boolean first = at == head.length;
+            boolean first = at == start + head.length;
             int label = first ? at : at + 1;
-            if (!has(json, label, each.label()) || (!first && json[at] != ',')) {
-                continue;
-            }
-            at = read(json, label + each.label().length, each, values);
-            if (at < 0) return null;
+            if (!has(json, label, each.label()) || (!first && json[at] != ',')) continue;
+            at =
+                    each.type()
+                            .read(
+                                    json,
+                                    label + each.label().length,
+                                    checking,
+                                    values,
+                                    each.position());
+            if (at < 0) return -1;
         }
-        if (at + tail.length != json.length || !has(json, at, tail)) return null;
+        if (!has(json, at, tail)) return -1;
         try {
-            Object record = constructor.newInstance(values);
-            return checking && hasSubstitute(record, values) ? null : record;
+            into[place] = constructor.newInstance(values);
+            return checking && hasSubstitute(into[place], values) ? -1 : at + tail.length;
         } catch (Exception e) {
-            return null;
+            return -1;
         }
     }
 
@@ -216,42 +177,5 @@ final class FlatRecord {
                     && !Objects.equals(each.getter().get(record), blank)) return true;
         }
         return false;
-    }
-
-    /** Returns the position after the value, or -1. */
-    private static int read(byte[] json, int at, Component component, Object[] values) {
-        if (at == json.length) return -1;
-        if (component.type() == String.class) return readText(json, at, component, values);
-        if (component.type() != boolean.class) return readNumber(json, at, component, values);
-        values[component.position()] = true;
-        return has(json, at, TRUE) ? at + TRUE.length : -1;
-    }
-
-    private static int readText(byte[] json, int at, Component component, Object[] values) {
-        if (json[at] != '"') return -1;
-        boolean ascii = true;
-        int end = at + 1;
-        for (; end < json.length && json[end] != '"'; end++) {
-            if (json[end] < ' ' || json[end] == '\\') ascii = false;
-        }
-        if (end == json.length) return -1;
-        String text = new String(json, at + 1, end - at - 1, StandardCharsets.UTF_8);
-        values[component.position()] = text;
-        return ascii || (isPlain(text) && text.indexOf(JsonType.REPLACEMENT) < 0) ? end + 1 : -1;
-    }
-
-    private static int readNumber(byte[] json, int at, Component component, Object[] values) {
-        int first = json[at] == '-' ? at + 1 : at;
-        int end = first;
-        long number = 0;
-        for (; end < json.length && json[end] >= '0' && json[end] <= '9'; end++) {
-            number = 10 * number + (json[end] - '0');
-        }
-        if (end == first || end - first > DIGITS_MAX || json[first] == '0') return -1;
-        if (first > at) number = -number;
-        if (component.type() == long.class) values[component.position()] = number;
-        else if (number == (int) number) values[component.position()] = (int) number;
-        else return -1;
-        return end;
     }
 }

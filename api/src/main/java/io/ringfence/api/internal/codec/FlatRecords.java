@@ -8,36 +8,33 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The {@link FlatRecord}s among the values of a declared type, which is a record or a sealed
+ * The {@link FlatValue}s among the values of a declared type, which is a record or a sealed
  * interface, or the type of a component. An annotation may change the JSON in any way, so a type
  * with one is left to Jackson.
  */
 final class FlatRecords {
-    static final FlatRecords NONE = new FlatRecords(Map.of(), null);
+    static final FlatRecords NONE = new FlatRecords(Map.of());
 
-    private final Map<Class<?>, FlatRecord> byClass;
-    private final FlatRecord[] all;
+    private final Map<Class<?>, FlatValue> byClass;
+    private final FlatValue[] all;
 
-    /** The declared type if it is a text, an integer or a boolean; otherwise null. */
-    private final Class<?> scalar;
-
-    private FlatRecords(Map<Class<?>, FlatRecord> byClass, Class<?> scalar) {
-        this.scalar = scalar;
+    private FlatRecords(Map<Class<?>, FlatValue> byClass) {
         this.byClass = byClass;
-        this.all = byClass.values().toArray(FlatRecord[]::new);
+        this.all = byClass.values().toArray(FlatValue[]::new);
     }
 
     /**
      * @param mapper of the current data format, without modules of the user
      */
     static FlatRecords of(Class<?> declared, ObjectMapper mapper) {
-        if (FlatRecord.isScalar(declared)) return new FlatRecords(Map.of(), declared);
+        FlatValue scalar = FlatValue.of(declared);
+        if (scalar != null) return new FlatRecords(Map.of(declared, scalar));
         if (!declared.isRecord() && !declared.isSealed()) return NONE;
         List<Class<?>> types = withSubtypes(declared).distinct().toList();
         boolean unique =
                 types.stream().map(Class::getSimpleName).distinct().count() == types.size();
         if (!unique || types.stream().flatMap(Annotations::of).findAny().isPresent()) return NONE;
-        Map<Class<?>, FlatRecord> byClass = new HashMap<>();
+        Map<Class<?>, FlatValue> byClass = new HashMap<>();
         try {
             boolean named =
                     mapper.getSerializerProviderInstance()
@@ -56,7 +53,7 @@ final class FlatRecords {
             // Jackson reports the same problem for the value that has it.
             return NONE;
         }
-        return new FlatRecords(byClass, null);
+        return new FlatRecords(byClass);
     }
 
     private static Stream<Class<?>> withSubtypes(Class<?> type) {
@@ -68,16 +65,15 @@ final class FlatRecords {
     /** Null if Jackson has to write the value. */
     byte[] write(Object value) {
         if (value == null) return null;
-        if (value.getClass() == scalar) return FlatRecord.writeScalar(value);
-        FlatRecord flat = byClass.get(value.getClass());
+        FlatValue flat = byClass.get(value.getClass());
         return flat == null ? null : flat.write(value);
     }
 
     /** Null if Jackson has to read the text, or is to check a constructor's {@link Substitutes}. */
     Object read(byte[] json, boolean checking) {
-        if (scalar != null) return FlatRecord.readScalar(json, scalar);
-        for (FlatRecord each : all) {
-            if (each.starts(json)) return each.read(json, checking);
+        Object[] value = new Object[1];
+        for (FlatValue each : all) {
+            if (each.read(json, 0, checking, value, 0) == json.length) return value[0];
         }
         return null;
     }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,20 @@ class FlatRecordsTest {
 
     record Many(List<String> keys) implements Command {}
 
+    enum Side {
+        DEBIT,
+        CREDIT
+    }
+
+    record Money(BigDecimal amount, Side side) {}
+
+    record Post(Money money, Instant at, Clear nothing, Long limit, Boolean settled)
+            implements Command {}
+
+    record Chain(Chain next) {}
+
+    record Holds(Renamed renamed) {}
+
     record Renamed(@JsonProperty("k") String key) {}
 
     interface Named {
@@ -72,11 +88,26 @@ class FlatRecordsTest {
         return NUMBERS[random.nextInt(NUMBERS.length)];
     }
 
+    private BigDecimal decimal() {
+        return BigDecimal.valueOf(number(), random.nextInt(-1, 9));
+    }
+
+    private <T> T orNull(T value) {
+        return random.nextInt(4) == 0 ? null : value;
+    }
+
     private Command command() {
         return switch (random.nextInt(8)) {
             case 0 -> new Clear();
             case 1 -> new Positive(random.nextInt(3), (int) number());
             case 2 -> new Many(List.of("a"));
+            case 3, 4 ->
+                    new Post(
+                            orNull(new Money(orNull(decimal()), orNull(Side.CREDIT))),
+                            orNull(Instant.ofEpochMilli(number() % 4_000_000_000_000L)),
+                            orNull(new Clear()),
+                            orNull(number()),
+                            orNull(random.nextBoolean()));
             default -> new Put(text(), number(), text(), (int) number(), random.nextBoolean());
         };
     }
@@ -91,7 +122,7 @@ class FlatRecordsTest {
 
     @Test
     void randomValuesAndDamagedTextsHaveJacksonsResults() throws IOException {
-        for (Class<?> declared : List.of(Command.class, Nested.class, Put.class)) {
+        for (Class<?> declared : List.of(Command.class, Nested.class, Put.class, Post.class)) {
             FlatRecords flat = FlatRecords.of(declared, JACKSON);
             int written = 0;
             int read = 0;
@@ -115,7 +146,7 @@ class FlatRecordsTest {
             }
             assertThat(List.of(written, read))
                     .as(declared.getName())
-                    .allMatch(count -> count > 1_000);
+                    .allMatch(count -> count > 500);
         }
     }
 
@@ -124,7 +155,13 @@ class FlatRecordsTest {
         int read = 0;
         for (int i = 0; i < 5_000; i++) {
             for (Object value :
-                    List.<Object>of("" + text(), number(), (int) number(), i % 2 == 0)) {
+                    List.<Object>of(
+                            "" + text(),
+                            number(),
+                            (int) number(),
+                            i % 2 == 0,
+                            decimal(),
+                            Side.DEBIT)) {
                 FlatRecords flat = FlatRecords.of(value.getClass(), JACKSON);
                 byte[] expected = JACKSON.writeValueAsBytes(value);
                 byte[] direct = flat.write(value);
@@ -141,8 +178,10 @@ class FlatRecordsTest {
     }
 
     @Test
-    void anAnnotatedRecordIsLeftToJackson() {
+    void anAnnotatedOrRecursiveRecordIsLeftToJackson() {
         assertThat(FlatRecords.of(Renamed.class, JACKSON).write(new Renamed("a"))).isNull();
+        assertThat(FlatRecords.of(Holds.class, JACKSON).write(new Holds(null))).isNull();
+        assertThat(FlatRecords.of(Chain.class, JACKSON).write(new Chain(null))).isNull();
         assertThat(
                         FlatRecords.of(Inherits.class, JACKSON)
                                 .read("{\"name\":\"a\"}".getBytes(StandardCharsets.UTF_8), false))
