@@ -40,15 +40,18 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     public sealed interface Command {
         long number();
 
+        /** About the number of the previous state, behind which rows were last deleted. */
+        long earlier();
+
         /** The average size of those events. */
         long eventBytes();
     }
 
     /** Akka has stored the state. */
-    public record Stored(long number, long eventBytes) implements Command {}
+    public record Stored(long number, long earlier, long eventBytes) implements Command {}
 
     /** The state has to be stored first. */
-    public record Store(Checkpoint checkpoint, long eventBytes) implements Command {
+    public record Store(Checkpoint checkpoint, long earlier, long eventBytes) implements Command {
         @Override
         public long number() {
             return checkpoint.number();
@@ -56,7 +59,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     }
 
     private final Target target;
-    private Command newest = new Stored(0, 0);
+    private Command newest = new Stored(0, 0, 0);
     private long startedUpTo;
     private boolean busy;
     private volatile DeletionPace pace = DeletionPace.first(nowMillis());
@@ -103,7 +106,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         superseded = false;
         startedUpTo = command.number();
         pace = pace.next(nowMillis());
-        newest = new Stored(startedUpTo, 0);
+        newest = new Stored(startedUpTo, 0, 0);
         Props eraser = Props.create(Eraser.class, () -> new Eraser(command));
         Adapter.watch(getContext(), Adapter.actorOf(getContext(), eraser));
     }
@@ -127,11 +130,14 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         /** All events up to this number are deleted. */
         private long deletedUpTo = erased;
 
+        private final boolean searches = deletedUpTo == 0;
+
         private long dueMillis;
 
         Eraser(Command command) {
             this.command = command;
             this.upTo = command.number();
+            if (searches) deletedUpTo = Math.max(0, Math.min(upTo - 1, command.earlier()));
         }
 
         @Override
@@ -154,11 +160,15 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
             return target.snapshotPluginId();
         }
 
-        /** Replays one event to find the first remaining sequence number, if that is unknown. */
+        /**
+         * Replays one event to find the first remaining sequence number, if that is unknown. The
+         * plugin decodes a whole batch of rows on the actors' thread, so the search ends where that
+         * event should be.
+         */
         @Override
         public Recovery recovery() {
             return Recovery.create(
-                    SnapshotSelectionCriteria.none(), upTo, deletedUpTo == 0 ? 1 : 0);
+                    SnapshotSelectionCriteria.none(), deletedUpTo + 1, searches ? 1 : 0);
         }
 
         @Override

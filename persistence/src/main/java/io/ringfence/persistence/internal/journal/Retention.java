@@ -150,7 +150,7 @@ public final class Retention {
 
     /** Call it after Akka stored a snapshot. Deletes the obsolete rows in the background. */
     public void onStored(ActorContext<?> context, long number) {
-        deletions(context).tell(new Deletions.Stored(number, eventBytes()));
+        deletions(context).tell(new Deletions.Stored(number, number - events, eventBytes()));
         events = 0;
     }
 
@@ -175,7 +175,7 @@ public final class Retention {
         if (checkpoint == null || storing) return;
         Log log = checkpoint.state().log();
         if (!isShort(log) || !fits(log.sizeBytes())) return;
-        deletions(context).tell(new Deletions.Store(checkpoint, eventBytes()));
+        deletions(context).tell(new Deletions.Store(checkpoint, newest - events, eventBytes()));
         events = newest - checkpoint.number() + 1;
         sizeAtSnapshot = totalBytesWritten(log);
     }

@@ -64,6 +64,9 @@ public final class EntityFiles implements EntityTable.Source {
     /** The layout of a snapshot that the journal does not name yet. */
     private record Prepared(SegmentLayout layout, EntityMap state) {}
 
+    /** The table of such a snapshot. */
+    private record Next(EntityTable table, EntityMap state) {}
+
     private final EntityDirectory directory;
     private final Executor executor;
     private final SegmentKeeper keeper;
@@ -73,7 +76,7 @@ public final class EntityFiles implements EntityTable.Source {
     private final PeerSegments peers;
     private final SegmentScrub scrub;
     private final EntityWriter writer;
-    private final Map<ChunkedSnapshot, Prepared> prepared = new HashMap<>();
+    private final Map<ChunkedSnapshot, Next> prepared = new HashMap<>();
 
     /**
      * The result of the last merges, from which the next ones continue; null if the current table
@@ -294,8 +297,14 @@ public final class EntityFiles implements EntityTable.Source {
         if (written != null && written.layout().contains(damaged)) written = null;
     }
 
-    synchronized void prepared(ChunkedSnapshot snapshot, SegmentLayout layout, EntityMap state) {
-        prepared.put(snapshot, new Prepared(layout, state));
+    /** Blocks. */
+    void prepared(ChunkedSnapshot snapshot, SegmentLayout layout, EntityMap state) {
+        EntityTable previous = current;
+        EntityTable table = new EntityTable(this, snapshot, layout, true, previous);
+        if (previous != null) table.succeed(previous);
+        synchronized (this) {
+            prepared.put(snapshot, new Next(table, state));
+        }
     }
 
     /**
@@ -312,17 +321,17 @@ public final class EntityFiles implements EntityTable.Source {
     private synchronized void switchTo(Optional<ChunkedSnapshot> snapshot) {
         newest = snapshot;
         awaitsRebuild = snapshot.isEmpty();
-        Prepared next = snapshot.map(prepared::get).orElse(null);
+        Next next = snapshot.map(prepared::get).orElse(null);
         if (next == null) {
             current = null;
             written = null;
             prepared.clear();
             return;
         }
-        current = new EntityTable(this, snapshot.get(), next.layout(), true, current);
+        current = next.table();
         next.state().release();
         scrub.start(current);
-        if (written != null && written.layout() == next.layout()) written = null;
+        if (written != null && written.layout() == current.layout()) written = null;
         prepared.keySet().removeIf(each -> each.entryId().compareTo(snapshot.get().entryId()) <= 0);
     }
 
@@ -349,7 +358,7 @@ public final class EntityFiles implements EntityTable.Source {
     synchronized List<SegmentLayout> layouts() {
         List<SegmentLayout> all = new ArrayList<>();
         if (written != null) all.add(written.layout());
-        prepared.values().forEach(each -> all.add(each.layout()));
+        prepared.values().forEach(each -> all.add(each.table().layout()));
         if (current != null) all.add(current.layout());
         return all;
     }

@@ -49,6 +49,11 @@ public final class EntityTable {
                         previous == null ? null : previous.cache);
     }
 
+    /** Reads ahead what the first requests after a snapshot would all wait for. Blocks. */
+    void succeed(EntityTable previous) {
+        cache.succeed(previous.cache);
+    }
+
     ChunkedSnapshot snapshot() {
         return snapshot;
     }

@@ -9,6 +9,8 @@ import io.ringfence.internal.replica.entity.levels.SegmentSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +90,15 @@ final class SegmentCache {
 
     private boolean hasAllPages() {
         return all().allMatch(slot -> slot.pages != null);
+    }
+
+    /**
+     * Reads the pages of the segments that the previous cache lacks, if that was in use. Blocks.
+     */
+    void succeed(SegmentCache previous) {
+        if (!keepsPages || previous.all().allMatch(slot -> slot.pages == null)) return;
+        Set<Segment> earlier = previous.all().map(slot -> slot.segment).collect(Collectors.toSet());
+        all().filter(slot -> !earlier.contains(slot.segment)).forEach(this::pages);
     }
 
     boolean fits(long keptBytes) {

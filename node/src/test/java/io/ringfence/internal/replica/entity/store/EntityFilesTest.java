@@ -298,6 +298,18 @@ class EntityFilesTest {
         assertThat(loaded.offer()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSnapshotCachesItsNewSegmentsOnlyOnAReplicaThatReads(boolean reads) {
+        replica.files.limitHeap(30_000);
+        replica.snapshot(state);
+        if (reads) replica.files.load(FIRST);
+
+        replica.snapshot(filled(state, 0, 400, 2).merged());
+
+        assertThat(replica.files.current().isInMemory(LAST)).isEqualTo(reads);
+    }
+
     @Test
     void theSegmentsOfASmallStateStayCachedThroughSnapshotsUntilTheLimitFalls() {
         replica.files.limitHeap(30_000);
