@@ -153,6 +153,10 @@
                         </goals>
                         <configuration>
                             <includes>
+                                <include>io/ringfence/entities/Basket*.class</include>
+                                <include>io/ringfence/entities/Crate*.class</include>
+                                <include>io/ringfence/entities/Ledger*.class</include>
+                                <include>io/ringfence/entities/Notes*.class</include>
                                 <include>io/ringfence/entities/Shop*.class</include>
                                 <include>io/ringfence/internal/Contexts.class</include>
                                 <include>io/ringfence/internal/replica/table/Rows.class</include>

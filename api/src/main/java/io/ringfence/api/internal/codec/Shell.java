@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The JSON of a value whose large containers have only their changed elements. Jackson writes and
@@ -25,7 +24,7 @@ final class Shell extends ByteArrayOutputStream implements ContainerReader.Obser
     private final ByPath<Draft> unread = new ByPath<>();
 
     /** For each container that was written, the span that has been read back and compared. */
-    private final Map<Object, Span> compared = new IdentityHashMap<>(4);
+    private final IdentityHashMap<Object, Span> compared = new IdentityHashMap<>(4);
 
     private int copiedBytes;
 

@@ -2,7 +2,6 @@ package io.ringfence.api.internal.codec;
 
 import java.util.Arrays;
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * A large map or collection of a decoded value, with the place of each element in the JSON. An
@@ -56,7 +55,7 @@ record Span(
         int step = place.itemsPerElement();
         int size = size();
         int[] positions = new int[others.length / step];
-        Map<Object, Integer> index = null;
+        IdentityHashMap<Object, Integer> index = null;
         for (int i = 0, next = 0, searches = 0; i < positions.length; i++) {
             Object key = others[i * step];
             int found = next;
@@ -87,8 +86,8 @@ record Span(
         return -1;
     }
 
-    private Map<Object, Integer> index() {
-        Map<Object, Integer> index = new IdentityHashMap<>(size());
+    private IdentityHashMap<Object, Integer> index() {
+        IdentityHashMap<Object, Integer> index = new IdentityHashMap<>(size());
         for (int turn = 0; turn < size(); turn++) {
             index.put(items[position(turn) * place.itemsPerElement()], turn);
         }

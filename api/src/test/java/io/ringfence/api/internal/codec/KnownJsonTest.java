@@ -8,12 +8,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import io.ringfence.api.HashTrieMap;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -223,7 +223,7 @@ class KnownJsonTest {
         assertThat(known.next(known.value())).isEmpty();
     }
 
-    record Dated(List<Date> dates) {}
+    record Counted(List<AtomicLong> counters) {}
 
     @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
     static final class Numbered {
@@ -240,7 +240,7 @@ class KnownJsonTest {
     void aValueWhoseChangesCannotBeFollowedIsNotKept() {
         for (Object value :
                 List.of(
-                        new Dated(List.of(new Date(0))),
+                        new Counted(List.of(new AtomicLong())),
                         new Graph(List.of(new Numbered())),
                         new Cached())) {
             JsonType<Object> type = typeOf(value.getClass());
