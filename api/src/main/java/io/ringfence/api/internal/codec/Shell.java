@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * The JSON of a value whose large containers have only their changed elements. Jackson writes and
- * reads it like any other, and a {@link Draft} stands in for each of those containers. For one use.
+ * reads it like any other, and a {@link Draft} represents each of those containers. For one use.
  */
 final class Shell extends ByteArrayOutputStream implements ContainerReader.Observer {
     /** A smaller container is written again as a whole. */
