@@ -5,6 +5,7 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.JsonMapping;
+import java.time.Duration;
 import java.util.Set;
 
 /**
@@ -106,6 +107,16 @@ public interface Entity<S, C, E, R> {
      */
     default Migration<S> migration() {
         return Migration.none();
+    }
+
+    /**
+     * How long this kind's events are kept for consumers that are added or rewound later. By
+     * default they are kept only until the current consumers have them. {@code
+     * ChronoUnit.FOREVER.getDuration()} keeps them for ever. A release can lengthen the time. A
+     * shorter one applies only after an operator has confirmed it.
+     */
+    default Duration retention() {
+        return Duration.ZERO;
     }
 
     /** The JSON of the four types. Override it to add Jackson modules. */

@@ -364,6 +364,8 @@ public final class NodeGroups {
             }
             effects.add(shared.effects());
             shared.effects().beside(effects, explained);
+            EntityMachine.in(machine)
+                    .ifPresent(kinds -> kinds.retentions().forEach(shared.effects()::declare));
             hosted.partitionStarted();
             NamesakesActor.add(system, namesakes, shared, ReplicaIdentity.Role.partitionOf(table));
             LocalGroupHandle<C, R> handle =

@@ -92,6 +92,13 @@ public record EntryEffects(
                 fired, acknowledged, keys, scheduled, outboxes, origin, sent, cancelledOwner);
     }
 
+    /** For an entry whose published events go into the feed. */
+    public EntryEffects withoutOutboxes() {
+        if (outboxes.isEmpty()) return this;
+        return new EntryEffects(
+                fired, acknowledged, cancelled, scheduled, List.of(), 0, sent, cancelledOwner);
+    }
+
     /** In place of the single cancellations. */
     public EntryEffects cancellingAllOf(String owner) {
         return new EntryEffects(
@@ -156,7 +163,13 @@ public record EntryEffects(
     public int sizeBytes() {
         if (isEmpty()) return 0;
         int bytes = fired.map(EntryEffects::sizeBytes).orElse(0);
-        bytes += acknowledged.map(a -> sizeBytes(a.outbox() + a.cause().error())).orElse(0);
+        bytes +=
+                acknowledged
+                        .map(
+                                a ->
+                                        sizeBytes(a.outbox() + a.cause().error())
+                                                + a.detail().sizeBytes())
+                        .orElse(0);
         for (String key : cancelled) bytes += sizeBytes(key);
         bytes += cancelledOwner.map(EntryEffects::sizeBytes).orElse(0);
         for (ScheduledTimer timer : scheduled) bytes += sizeBytes(timer.key());

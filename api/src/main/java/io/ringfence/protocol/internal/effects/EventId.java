@@ -16,6 +16,12 @@ public record EventId(EntryId entry, int position) implements Comparable<EventId
         return new EventId(entry, Integer.MAX_VALUE);
     }
 
+    /** Precedes the events of that entry, and follows those of all earlier entries. */
+    public static EventId before(EntryId entry) {
+        long index = entry.index().value() - 1;
+        return index < 1 ? ZERO : endOf(EntryId.of(entry.epoch().value(), index));
+    }
+
     public boolean isAfter(EventId other) {
         return compareTo(other) > 0;
     }

@@ -13,6 +13,7 @@ import java.util.HexFormat;
  * @param firstId the id that the event was published with. A retried dead letter has a new {@code
  *     id}, so that no earlier acknowledgement covers it
  * @param firstStampMillis the time at which the event was published
+ * @param isRepeated whether a rewind delivers it again. A handler's command for it is dropped
  */
 public record OutboxEvent(
         EventId id,
@@ -21,7 +22,8 @@ public record OutboxEvent(
         long origin,
         Metadata metadata,
         EventId firstId,
-        long firstStampMillis) {
+        long firstStampMillis,
+        boolean isRepeated) {
     /** Roughly the heap that an event takes beside its bytes. */
     private static final int OVERHEAD_BYTES = 256;
 
@@ -30,13 +32,32 @@ public record OutboxEvent(
         this(id, stampMillis, event, origin, metadata, id, stampMillis);
     }
 
+    public OutboxEvent(
+            EventId id,
+            long stampMillis,
+            Payload event,
+            long origin,
+            Metadata metadata,
+            EventId firstId,
+            long firstStampMillis) {
+        this(id, stampMillis, event, origin, metadata, firstId, firstStampMillis, false);
+    }
+
+    /** The same event after a rewind. */
+    public OutboxEvent again() {
+        return new OutboxEvent(
+                id, stampMillis, event, origin, metadata, firstId, firstStampMillis, true);
+    }
+
     /** The same event at another place in its outbox. */
-    OutboxEvent at(EventId place, long millis) {
-        return new OutboxEvent(place, millis, event, origin, metadata, firstId, firstStampMillis);
+    public OutboxEvent at(EventId place, long millis) {
+        return new OutboxEvent(
+                place, millis, event, origin, metadata, firstId, firstStampMillis, isRepeated);
     }
 
     OutboxEvent with(Payload bytes) {
-        return new OutboxEvent(id, stampMillis, bytes, origin, metadata, firstId, firstStampMillis);
+        return new OutboxEvent(
+                id, stampMillis, bytes, origin, metadata, firstId, firstStampMillis, isRepeated);
     }
 
     /** The event as it was published. */

@@ -76,7 +76,9 @@ public final class OutboxQueue {
                 sizeBytes + event.sizeBytes());
     }
 
+    /** An event that a rewind repeats does not replace its dead letter. */
     OutboxQueue plus(DeadLetter letter) {
+        if (dead.containsKey(letter.event().id())) return this;
         return new OutboxQueue(
                 events,
                 dead.plus(letter.event().id(), letter),
@@ -129,7 +131,21 @@ public final class OutboxQueue {
                             .orElse(this);
             case RETRY, RETRY_ALL -> retried(selectedBy(a), entry, stampMillis);
             case DROP, DROP_ALL -> without(selectedBy(a));
+            case TAKE -> taking(a.detail().events());
+            case REMOVE -> EMPTY;
+            case REWIND, ERASE -> this;
         };
+    }
+
+    /** An event that a rewind repeats may still be here. */
+    private OutboxQueue taking(List<OutboxEvent> taken) {
+        OutboxQueue next = this;
+        for (OutboxEvent each : taken) {
+            if (contains(each.id())) continue;
+            // A slice would keep the bytes of its entry in the heap.
+            next = next.plus(each.with(Payload.wrap(each.event().toByteArray())));
+        }
+        return next;
     }
 
     private List<DeadLetter> selectedBy(Acknowledgement a) {

@@ -16,7 +16,12 @@ import org.pcollections.TreePSet;
 public final class PendingEffects {
     public static final PendingEffects NONE =
             new PendingEffects(
-                    TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePMap.empty(), 0);
+                    TreePMap.empty(),
+                    TreePSet.empty(),
+                    TreePMap.empty(),
+                    TreePMap.empty(),
+                    0,
+                    Feed.NONE);
 
     private final TreePMap<String, ScheduledTimer> byKey;
     private final TreePSet<ScheduledTimer> byTime;
@@ -26,13 +31,16 @@ public final class PendingEffects {
 
     private final TreePMap<String, EventId> written;
     private final long timerBytes;
+    private final Feed feed;
 
     private PendingEffects(
             TreePMap<String, ScheduledTimer> byKey,
             TreePSet<ScheduledTimer> byTime,
             TreePMap<String, OutboxQueue> outboxes,
             TreePMap<String, EventId> written,
-            long timerBytes) {
+            long timerBytes,
+            Feed feed) {
+        this.feed = feed;
         this.byKey = byKey;
         this.byTime = byTime;
         this.outboxes = outboxes;
@@ -82,15 +90,39 @@ public final class PendingEffects {
         OutboxQueue left = outbox(name).after(acknowledged, entry, stampMillis);
         TreePMap<String, OutboxQueue> after =
                 left.isEmpty() ? outboxes.minus(name) : outboxes.plus(name, left);
-        PendingEffects next = new PendingEffects(byKey, byTime, after, written, timerBytes);
+        boolean forgets =
+                acknowledged.kind() == Acknowledgement.Kind.REWIND
+                        || acknowledged.kind() == Acknowledgement.Kind.REMOVE;
+        PendingEffects next =
+                new PendingEffects(
+                        byKey,
+                        byTime,
+                        after,
+                        forgets ? written.minus(name) : written,
+                        timerBytes,
+                        feed.after(entry, acknowledged));
         return acknowledged.written() ? next.withWritten(name, acknowledged.upTo()) : next;
+    }
+
+    /** The state after that part of an entry, which precedes its effects. */
+    public PendingEffects after(EntryId entry, FeedChange change) {
+        return change.isEmpty() ? this : with(feed.after(entry, change));
+    }
+
+    public PendingEffects with(Feed other) {
+        return new PendingEffects(byKey, byTime, outboxes, written, timerBytes, other);
+    }
+
+    /** The events that wait on disk. Only a partition of entities has any. */
+    public Feed feed() {
+        return feed;
     }
 
     private PendingEffects afterFreeze(Acknowledgement change, EntryId entry) {
         if (change.written()) return withWritten(Freeze.POSITION, new EventId(entry, 0));
         if (written(Freeze.POSITION).isAfter(change.upTo())) return this;
         return new PendingEffects(
-                byKey, byTime, outboxes, written.minus(Freeze.POSITION), timerBytes);
+                byKey, byTime, outboxes, written.minus(Freeze.POSITION), timerBytes, feed);
     }
 
     /** See {@link Freeze}. */
@@ -105,7 +137,8 @@ public final class PendingEffects {
                 byTime,
                 outboxes,
                 written.plus(outbox, written(outbox).max(upTo)),
-                timerBytes);
+                timerBytes,
+                feed);
     }
 
     private PendingEffects withoutTimer(String key) {
@@ -117,7 +150,8 @@ public final class PendingEffects {
                         byTime.minus(timer),
                         outboxes,
                         written,
-                        timerBytes - timer.sizeBytes());
+                        timerBytes - timer.sizeBytes(),
+                        feed);
     }
 
     /** See {@link EntryEffects#cancelledOwner}. The character after {@code #} is {@code $}. */
@@ -145,7 +179,7 @@ public final class PendingEffects {
         TreePSet<ScheduledTimer> others = before == null ? byTime : byTime.minus(before);
         long bytes = before == null ? timerBytes + timer.sizeBytes() : timerBytes;
         return new PendingEffects(
-                byKey.plus(timer.key(), timer), others.plus(timer), outboxes, written, bytes);
+                byKey.plus(timer.key(), timer), others.plus(timer), outboxes, written, bytes, feed);
     }
 
     public PendingEffects with(String outbox, OutboxEvent event) {
@@ -177,7 +211,8 @@ public final class PendingEffects {
     }
 
     private PendingEffects with(String name, OutboxQueue outbox) {
-        return new PendingEffects(byKey, byTime, outboxes.plus(name, outbox), written, timerBytes);
+        return new PendingEffects(
+                byKey, byTime, outboxes.plus(name, outbox), written, timerBytes, feed);
     }
 
     /** Those effects without the cancellations of timers that do not exist. */
@@ -238,7 +273,7 @@ public final class PendingEffects {
     }
 
     public boolean isEmpty() {
-        return byTime.isEmpty() && outboxes.isEmpty() && written.isEmpty();
+        return byTime.isEmpty() && outboxes.isEmpty() && written.isEmpty() && feed.isEmpty();
     }
 
     @Override
@@ -246,16 +281,23 @@ public final class PendingEffects {
         return other instanceof PendingEffects that
                 && byKey.equals(that.byKey)
                 && outboxes.equals(that.outboxes)
-                && written.equals(that.written);
+                && written.equals(that.written)
+                && feed.equals(that.feed);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(byKey, outboxes, written);
+        return Objects.hash(byKey, outboxes, written, feed);
     }
 
     @Override
     public String toString() {
-        return "timers " + byTime + ", outboxes " + outboxes + ", written " + written;
+        return "timers "
+                + byTime
+                + ", outboxes "
+                + outboxes
+                + ", written "
+                + written
+                + (feed.isEmpty() ? "" : ", " + feed);
     }
 }

@@ -11,7 +11,11 @@ public enum Feature {
     /** A reply and an entity have limits of their own, beside that of a command (ADR 0074). */
     LARGE_DECISIONS(6),
     /** A write of a large entity logs only what differs from its previous state (ADR 0074). */
-    SPLICES(6);
+    SPLICES(6),
+    /**
+     * The outboxes and the histories of entities wait on disk, and events can be kept (ADR 0092).
+     */
+    FEED(6);
 
     /** The oldest data format that a group runs in. An older log is replayed, and converted. */
     public static final int OLDEST_FORMAT = 5;

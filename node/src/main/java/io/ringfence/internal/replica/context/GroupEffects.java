@@ -9,6 +9,7 @@ import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.protocol.internal.effects.OutboxQueue;
 import io.ringfence.protocol.internal.effects.PendingEffects;
+import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.effects.TimerWindow;
 import io.ringfence.protocol.internal.session.EffectsLimits;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The timers and the outboxes that the local replica has applied, and the state of their handlers
@@ -60,6 +62,7 @@ public final class GroupEffects {
     private volatile PendingEffects applied = PendingEffects.NONE;
     private volatile Collection<GroupEffects> partitions = List.of();
     private volatile AtomicBoolean explained = new AtomicBoolean();
+    private volatile List<Subscription> declared = List.of();
     private volatile long storedTimers;
     private volatile TimerWindow window = TimerWindow.NONE;
     private volatile boolean used;
@@ -105,6 +108,16 @@ public final class GroupEffects {
 
     public boolean explainsDecisions() {
         return explained.get();
+    }
+
+    /** Makes this node's leaders add that subscription to the feed, before their next decision. */
+    public synchronized void declare(Subscription subscription) {
+        declared = Stream.concat(declared.stream(), Stream.of(subscription)).toList();
+    }
+
+    /** The same instance until a subscription is declared, or a handler is removed. */
+    public List<Subscription> declared() {
+        return declared;
     }
 
     /** What the timers take in the one of those partitions that has the most. */
@@ -159,7 +172,9 @@ public final class GroupEffects {
         addHandler(name);
     }
 
-    public void removeHandler(String outbox) {
+    /** The consumer stays in the feed, until an operator removes it. */
+    public synchronized void removeHandler(String outbox) {
+        declared = declared.stream().filter(each -> !each.consumer().equals(outbox)).toList();
         handled.remove(outbox);
         tables.remove(outbox);
     }

@@ -12,6 +12,7 @@ import io.ringfence.protocol.internal.leader.Candidates;
 import io.ringfence.protocol.internal.leader.ClockReport;
 import io.ringfence.protocol.internal.leader.LeaderRules;
 import io.ringfence.protocol.internal.leader.LeaderState;
+import io.ringfence.protocol.internal.log.Log;
 import io.ringfence.protocol.internal.log.Snapshot;
 import io.ringfence.protocol.internal.replica.ReplicaState;
 import io.ringfence.protocol.internal.replica.VolatileState;
@@ -131,6 +132,18 @@ public final class PublishedState {
             if (leftNanos <= 0) return false;
             TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
         }
+    }
+
+    /** The replica's log, if it has that applied entry, or a snapshot has replaced the entry. */
+    public Optional<Log> logWith(EntryId applied) {
+        return replica.map(view -> view.state().log())
+                .filter(log -> log.holds(applied) || log.base().index().isAfter(applied.index()));
+    }
+
+    /** Waits for {@link #logWith}, because an entry is applied before it is written (ADR 0031). */
+    public Optional<Log> awaitLog(EntryId applied, Duration atMost) throws InterruptedException {
+        await(() -> logWith(applied).isPresent(), atMost);
+        return logWith(applied);
     }
 
     /** The candidates that the replica has responded to. */

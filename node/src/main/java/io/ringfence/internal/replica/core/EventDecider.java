@@ -19,6 +19,8 @@ import io.ringfence.internal.replica.state.ReadAhead;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
@@ -35,6 +37,7 @@ import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Growth;
 import io.ringfence.protocol.internal.session.DecidingState;
 import io.ringfence.protocol.internal.session.EffectsLimits;
+import io.ringfence.protocol.internal.session.FeedRules;
 import io.ringfence.protocol.internal.types.TypeReaders;
 import java.security.SecureRandom;
 import java.util.List;
@@ -59,7 +62,8 @@ public record EventDecider<S, C>(
         long stepsMillis,
         long origin,
         TypeLimits types,
-        ReadAhead<C> reads)
+        ReadAhead<C> reads,
+        FeedDemand demand)
         implements DecidingState.Decider<S> {
     private static final SecureRandom ORIGINS = new SecureRandom();
 
@@ -80,7 +84,8 @@ public record EventDecider<S, C>(
                 stepsMillis,
                 ORIGINS.nextLong() | 1,
                 shared.types().limits(TypeReaders.NONE),
-                shared.storage().readAhead(machine));
+                shared.storage().readAhead(machine),
+                FeedDemand.NONE);
     }
 
     /** Loads what the leader waits for, if anything. Another thread then calls {@code onLoaded}. */
@@ -166,18 +171,20 @@ public record EventDecider<S, C>(
         }
         EncodedDecision<S> decision = limited(state, decide(state, decoded, command, version));
         boolean explained =
-                shared.settings().groups().inspector() || shared.effects().explainsDecisions();
+                shared.settings().groups().inspector()
+                        || shared.effects().explainsDecisions()
+                        || !demand.histories().isEmpty();
         boolean named = explained && decoded != null;
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }
 
     /** The check of types in a rollout, and a history, need each whole state (ADR 0074). */
-    private S splicing(S state) {
+    private S logging(S state) {
         boolean allowed =
                 Feature.SPLICES.isActive(sizes.format())
                         && types.readers().shapes().isEmpty()
                         && !shared.effects().explainsDecisions();
-        return shared.storage().splicing(state, allowed);
+        return shared.storage().logging(state, allowed, demand);
     }
 
     private EncodedDecision<S> limited(S before, EncodedDecision<S> decided) {
@@ -205,7 +212,7 @@ public record EventDecider<S, C>(
                             command,
                             () ->
                                     machine.decide(
-                                            splicing(state),
+                                            logging(state),
                                             context,
                                             command,
                                             shared.decisions().guard()));
@@ -236,7 +243,7 @@ public record EventDecider<S, C>(
             return limited(
                     state,
                     machine.onTimer(
-                            splicing(state),
+                            logging(state),
                             context(id, stampMillis, version, Metadata.NONE),
                             key,
                             shared.decisions().guard()));
@@ -319,7 +326,8 @@ public record EventDecider<S, C>(
 
     @Override
     public EventDecider<S, C> afterSteps(long sumMillis) {
-        return new EventDecider<>(machine, sizes, metrics, shared, sumMillis, origin, types, reads);
+        return new EventDecider<>(
+                machine, sizes, metrics, shared, sumMillis, origin, types, reads, demand);
     }
 
     @Override
@@ -332,7 +340,8 @@ public record EventDecider<S, C>(
                 stepsMillis,
                 origin,
                 types,
-                reads);
+                reads,
+                demand);
     }
 
     @Override
@@ -352,7 +361,8 @@ public record EventDecider<S, C>(
                 stepsMillis,
                 origin,
                 shared.types().limits(readers),
-                reads);
+                reads,
+                demand);
     }
 
     @Override
@@ -387,6 +397,21 @@ public record EventDecider<S, C>(
 
     private MachineErrors errors() {
         return shared.errors();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a change gives another demand
+    public EventDecider<S, C> feeding(Feed feed) {
+        if (!shared.storage().hasFeed()) return this;
+        FeedDemand now = demand.of(shared.effects().declared(), feed);
+        if (now == demand) return this;
+        return new EventDecider<>(
+                machine, sizes, metrics, shared, stepsMillis, origin, types, reads, now);
+    }
+
+    @Override
+    public Optional<FeedRules.Source> sourceOf(Content.Decided content, List<?> decoded) {
+        return shared.storage().sourceOf(content, decoded);
     }
 
     @Override

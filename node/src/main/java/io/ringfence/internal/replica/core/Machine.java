@@ -22,6 +22,7 @@ import io.ringfence.internal.replica.context.GroupTypes;
 import io.ringfence.internal.replica.context.MachineErrors;
 import io.ringfence.internal.replica.metrics.ReplicaMetrics;
 import io.ringfence.internal.replica.state.DeferredChange;
+import io.ringfence.internal.replica.state.SnapshotFeed;
 import io.ringfence.internal.replica.state.StateStorage.Image;
 import io.ringfence.persistence.internal.snapshot.ChunkNames;
 import io.ringfence.persistence.internal.snapshot.ChunkStore;
@@ -181,16 +182,17 @@ public final class Machine<S, C, R> {
 
     /** What a snapshot at the last applied entry contains. */
     SnapshotContent<S> content() {
-        Index at = applied.index();
+        EntryId at = applied;
         return new SnapshotContent<>(
                 state,
                 sessions,
                 effects,
+                SnapshotFeed.of(effects.feed(), at, shared.published()::awaitLog),
                 snapshots(format),
                 version,
                 types(),
                 shared.storage(),
-                () -> changes.completeUpTo(at));
+                () -> changes.completeUpTo(at.index()));
     }
 
     /**
@@ -359,6 +361,7 @@ public final class Machine<S, C, R> {
     }
 
     private void change(Entry entry, Content.Decided decided, Optional<DecidingState<?>> computed) {
+        effects = effects.after(entry.id(), decided.feed());
         if (decided.events().isEmpty() && decided.effects().isEmpty()) return;
         if (!(stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine)) {
             throw CannotApply.ofEvents();

@@ -2,6 +2,7 @@ package io.ringfence.internal.replica.core;
 
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.replica.context.GroupTypes;
+import io.ringfence.internal.replica.state.SnapshotFeed;
 import io.ringfence.internal.replica.state.SnapshotVerifier;
 import io.ringfence.internal.replica.state.SnapshotWork;
 import io.ringfence.internal.replica.state.StateStorage;
@@ -22,6 +23,7 @@ record SnapshotContent<S>(
         S state,
         Sessions sessions,
         PendingEffects effects,
+        SnapshotFeed feed,
         SnapshotCodec<S> codec,
         int version,
         GroupTypes types,
@@ -38,6 +40,7 @@ record SnapshotContent<S>(
     /** May block. */
     SnapshotRecords records(SnapshotWork work) {
         types.requireReadable(codec, state);
-        return new SnapshotRecords(sessions, effects, storage.encode(state, codec, version, work));
+        return new SnapshotRecords(
+                sessions, effects, storage.encode(state, feed, codec, version, work));
     }
 }

@@ -28,13 +28,16 @@ import io.ringfence.internal.replica.entity.store.EntitySnapshots;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.types.TypeGraph;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -115,6 +118,20 @@ public final class EntityMachine
         return expectsHistory;
     }
 
+    /** The retentions of the kinds that keep their events. */
+    public List<Subscription> retentions() {
+        return entities().stream()
+                .filter(kind -> kind.retention().compareTo(Duration.ZERO) > 0)
+                .map(
+                        kind ->
+                                Subscription.keeping(
+                                        kind.name(),
+                                        Math.max(
+                                                1,
+                                                TimeUnit.MILLISECONDS.convert(kind.retention()))))
+                .toList();
+    }
+
     public Kinds kinds() {
         return kinds;
     }
@@ -143,7 +160,7 @@ public final class EntityMachine
     private <S> LoadedEntity<S, ?, ?, ?> loaded(
             Kind<S, ?, ?, ?> kind, String id, EntityMap entities, boolean deciding) {
         EntityWrite write = new EntityWrite(entities, id);
-        boolean logged = logsAllEvents.getAsBoolean();
+        boolean logged = logsAllEvents.getAsBoolean() || entities.demand().needsEvents(kind.name());
         DecodedState<S> state =
                 new DecodedState<>(decoded, kind, id, write.stored().state(), deciding);
         return new LoadedEntity<>(kinds, kind, write, state, logged, revision(kind));

@@ -11,6 +11,7 @@ import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.entity.store.Splice;
 import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.internal.replica.state.ReadAhead;
+import io.ringfence.internal.replica.state.SnapshotFeed;
 import io.ringfence.internal.replica.state.SnapshotPeers;
 import io.ringfence.internal.replica.state.SnapshotSegments;
 import io.ringfence.internal.replica.state.SnapshotVerifier;
@@ -23,10 +24,13 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.TimerWindow;
+import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Growth;
 import io.ringfence.protocol.internal.message.Local;
+import io.ringfence.protocol.internal.session.FeedRules;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -73,8 +77,8 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
 
     @Override
     public <S> Iterator<byte[]> encode(
-            S state, SnapshotCodec<S> codec, int version, SnapshotWork work) {
-        return files.writer().records((EntityMap) state, work);
+            S state, SnapshotFeed feed, SnapshotCodec<S> codec, int version, SnapshotWork work) {
+        return files.writer().records((EntityMap) state, new LoggedFeed(feed), work);
     }
 
     /** The pages are never decoded, so their checksums show that they are those of the state. */
@@ -105,8 +109,18 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     }
 
     @Override
-    public <S> S splicing(S state, boolean allowed) {
-        return (S) ((EntityMap) state).splicing(allowed);
+    public <S> S logging(S state, boolean splices, FeedDemand demand) {
+        return (S) ((EntityMap) state).logging(splices, demand);
+    }
+
+    @Override
+    public boolean hasFeed() {
+        return true;
+    }
+
+    @Override
+    public Optional<FeedRules.Source> sourceOf(Content.Decided content, List<?> decoded) {
+        return FeedEntries.sourceOf(content, (List<EntityEvent>) decoded);
     }
 
     @Override

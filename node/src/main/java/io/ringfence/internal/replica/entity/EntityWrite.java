@@ -140,6 +140,8 @@ final class EntityWrite {
     /** Null if the whole value is logged. */
     private Splice splice(Write write, byte[] state, int[] copies, SortedMap<String, Long> all) {
         if (state.length < SPLICED_BYTES_MIN || write == Write.DELETE) return null;
+        // A history stores each state, and reads it after the segments have changed.
+        if (entities.demand().histories().contains(EntityIds.kind(id))) return null;
         int[] kept = write == Write.TIMERS ? new int[] {0, 0, state.length} : copies;
         if (kept.length == 0) return null;
         byte[] onlyTimers = new StoredEntity(Frames.NONE, all).value();

@@ -6,11 +6,14 @@ import io.ringfence.persistence.internal.snapshot.ChunkStore;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.TimerWindow;
+import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Growth;
 import io.ringfence.protocol.internal.message.Local;
+import io.ringfence.protocol.internal.session.FeedRules;
 import io.ringfence.protocol.internal.session.Sessions;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -36,7 +39,7 @@ public interface StateStorage {
 
     /** The state's records in its snapshot. May block. */
     default <S> Iterator<byte[]> encode(
-            S state, SnapshotCodec<S> codec, int version, SnapshotWork work) {
+            S state, SnapshotFeed feed, SnapshotCodec<S> codec, int version, SnapshotWork work) {
         return codec.encode(state, version);
     }
 
@@ -55,9 +58,21 @@ public interface StateStorage {
         return 0;
     }
 
-    /** An equal state on which decisions may log splices, or may not (ADR 0074). */
-    default <S> S splicing(S state, boolean allowed) {
+    /**
+     * An equal state on which decisions log what the feed needs, and may log splices or may not.
+     */
+    default <S> S logging(S state, boolean splices, FeedDemand demand) {
         return state;
+    }
+
+    /** Whether outboxes wait in a feed, once the data format allows that (ADR 0092). */
+    default boolean hasFeed() {
+        return false;
+    }
+
+    /** See {@code DecidingState.Decider.sourceOf}. */
+    default Optional<FeedRules.Source> sourceOf(Content.Decided content, List<?> decoded) {
+        return Optional.empty();
     }
 
     /** Present if it stands for the state machine's change after those events. */

@@ -13,6 +13,7 @@ import io.ringfence.internal.replica.context.GroupTypes;
 import io.ringfence.internal.replica.message.ReplicaMessage;
 import io.ringfence.internal.replica.metrics.GroupMetrics;
 import io.ringfence.internal.replica.state.HeapStorage;
+import io.ringfence.internal.replica.state.SnapshotFeed;
 import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.EntryId;
@@ -100,6 +101,7 @@ class SnapshotTakerTest {
                 (byte) 7,
                 Sessions.NONE,
                 PendingEffects.NONE,
+                SnapshotFeed.NONE,
                 codec,
                 0,
                 GroupTypes.none(),

@@ -28,6 +28,7 @@ import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -177,7 +178,9 @@ class SplicesPropertyTest {
     private void decide() {
         Action action = action(random.nextInt(40));
         Edit edit = new Edit(KEYS.get(random.nextInt(KEYS.size())), action, random.nextLong());
-        var decision = machine.decide(ahead.splicing(true), CONTEXT, edit, machine.guard(false));
+        var decision =
+                machine.decide(
+                        ahead.logging(true, FeedDemand.NONE), CONTEXT, edit, machine.guard(false));
         boolean rejected = random.nextInt(10) == 0;
         if (!rejected || mutant == Mutant.KEEPS_REJECTED) ahead = decision.after();
         if (rejected || decision.events().isEmpty()) return;

@@ -107,6 +107,9 @@ public final class EffectsCodec {
                         .setEntry(proto(upTo.entry()))
                         .setPosition(upTo.position());
         if (a.written()) record.setWritten(true);
+        a.detail().rewound().ifPresent(entry -> record.setRewound(proto(entry)));
+        a.detail().events().forEach(event -> record.addEvents(record("", event)));
+        record.addAllEntities(a.detail().entities());
         if (selects) {
             record.getSelectionBuilder()
                     .setKind(a.kind().name())
@@ -118,6 +121,16 @@ public final class EffectsCodec {
     }
 
     private static Acknowledgement acknowledgement(Proto.Acknowledgement p) {
+        Optional<EntryId> rewound =
+                p.hasRewound()
+                        ? Optional.of(entryId(true, p.getRewound(), "rewind"))
+                        : Optional.empty();
+        List<OutboxEvent> events = p.getEventsList().stream().map(EffectsCodec::event).toList();
+        return withoutDetail(p)
+                .with(new Acknowledgement.Detail(rewound, events, p.getEntitiesList()));
+    }
+
+    private static Acknowledgement withoutDetail(Proto.Acknowledgement p) {
         require(p.hasOutbox() && p.hasPosition(), "acknowledgement");
         EntryId entry = entryId(p.hasEntry(), p.getEntry(), "acknowledged entry");
         if (!p.hasSelection()) {
@@ -202,6 +215,7 @@ public final class EffectsCodec {
                         .setEvents(events);
         pending.written()
                 .forEach((name, upTo) -> table.addWritten(record(new Acknowledgement(name, upTo))));
+        if (!pending.feed().isEmpty()) table.setFeed(FeedCodec.record(pending.feed()));
         List<Iterator<byte[]>> parts = new ArrayList<>();
         parts.add(List.of(table.build().toByteArray()).iterator());
         parts.add(pending.timers().stream().map(timer -> record(timer).toByteArray()).iterator());
@@ -230,6 +244,7 @@ public final class EffectsCodec {
                         .setEvent(UnsafeByteOperations.unsafeWrap(e.event().buffer()))
                         .addAllMetadata(e.metadata().pairs());
         if (e.origin() != 0) record.setOrigin(e.origin());
+        record.setAgain(e.isRepeated());
         if (!e.firstId().equals(e.id())) {
             record.getFirstBuilder()
                     .setEntry(proto(e.firstId().entry()))
@@ -260,7 +275,7 @@ public final class EffectsCodec {
                             require(p.hasTimers() && p.hasEvents(), "number of timers and events");
                             return p;
                         });
-        PendingEffects pending = PendingEffects.NONE;
+        PendingEffects pending = PendingEffects.NONE.with(FeedCodec.feed(table.getFeed()));
         for (Proto.Acknowledgement each : table.getWrittenList()) {
             Acknowledgement written = acknowledgement(each);
             pending = pending.withWritten(written.outbox(), written.upTo());
@@ -292,6 +307,10 @@ public final class EffectsCodec {
     }
 
     private static OutboxEvent event(Proto.OutboxEvent p) {
+        return p.getAgain() ? firstEvent(p).again() : firstEvent(p);
+    }
+
+    private static OutboxEvent firstEvent(Proto.OutboxEvent p) {
         require(p.hasOutbox() && p.hasPosition() && p.hasEvent(), "event of an outbox");
         EventId id =
                 new EventId(entryId(p.hasEntry(), p.getEntry(), "event's entry"), p.getPosition());

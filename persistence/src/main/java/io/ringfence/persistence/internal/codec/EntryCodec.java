@@ -16,6 +16,7 @@ import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.FeedChange;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
@@ -168,6 +169,7 @@ public final class EntryCodec {
             record.addEvents(UnsafeByteOperations.unsafeWrap(event.buffer()));
         }
         c.refusal().ifPresent(record::setRefusal);
+        if (!c.feed().isEmpty()) record.setFeed(FeedCodec.record(c.feed()));
         c.session().ifPresent(session -> record.setSession(SessionCodec.record(session)));
         return record.build();
     }
@@ -183,7 +185,8 @@ public final class EntryCodec {
                 effects,
                 metadata(entry),
                 entry.getCommandType(),
-                entry.getChangeBytes());
+                entry.getChangeBytes(),
+                p.hasFeed() ? FeedCodec.change(p.getFeed()) : FeedChange.NONE);
     }
 
     private static Metadata metadata(Proto.Entry p) {

@@ -23,6 +23,7 @@ import io.ringfence.protocol.internal.message.Message;
 import io.ringfence.protocol.internal.replica.SafetyRules;
 import io.ringfence.protocol.internal.session.DecidingState;
 import io.ringfence.protocol.internal.session.DecidingState.Acknowledged;
+import io.ringfence.protocol.internal.session.FeedRules;
 import io.ringfence.protocol.internal.session.MessageOrder;
 import io.ringfence.protocol.internal.values.LeaderPhase;
 import io.ringfence.protocol.internal.values.LeaderSettings;
@@ -373,6 +374,8 @@ final class LeaderCommands {
         if (deciding(r).isEmpty()) {
             return Optional.of("this group has no outboxes");
         }
+        Optional<String> ofFeed = new FeedRules<>(deciding(r).get()).whyInvalid(a);
+        if (ofFeed.isPresent()) return ofFeed;
         boolean ofLetter = a.kind() == Kind.RETRY || a.kind() == Kind.DROP;
         if (ofLetter
                 && deciding(r).get().effects().outbox(a.outbox()).deadLetter(a.upTo()).isEmpty()) {

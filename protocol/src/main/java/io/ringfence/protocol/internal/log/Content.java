@@ -10,6 +10,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.SessionLimits;
 import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.FeedChange;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.format.Feature;
 import java.util.List;
@@ -58,6 +59,7 @@ public sealed interface Content {
      *     entity's decision without events it is {@code TYPE/KIND/KEY}
      * @param changeBytes what the events take in a replica's heap until the next snapshot, if that
      *     exceeds the size of the entry; otherwise 0. The entry then counts as this large
+     * @param feed what the entry adds to the feed. A rejection may add a record to a history
      */
     record Decided(
             List<Payload> events,
@@ -67,7 +69,8 @@ public sealed interface Content {
             EntryEffects effects,
             Metadata metadata,
             String commandType,
-            int changeBytes)
+            int changeBytes,
+            FeedChange feed)
             implements Content {
         public Decided {
             events = List.copyOf(events);
@@ -89,7 +92,16 @@ public sealed interface Content {
                 EntryEffects effects,
                 Metadata metadata,
                 String commandType) {
-            this(events, reply, refusal, session, effects, metadata, commandType, 0);
+            this(
+                    events,
+                    reply,
+                    refusal,
+                    session,
+                    effects,
+                    metadata,
+                    commandType,
+                    0,
+                    FeedChange.NONE);
         }
 
         /** Without metadata. */
@@ -123,7 +135,21 @@ public sealed interface Content {
 
         public Decided withChangeBytes(int bytes) {
             return new Decided(
-                    events, reply, refusal, session, effects, metadata, commandType, bytes);
+                    events, reply, refusal, session, effects, metadata, commandType, bytes, feed);
+        }
+
+        /** With that change of the feed, and with the effects that it leaves. */
+        public Decided feeding(EntryEffects left, FeedChange change) {
+            return new Decided(
+                    events,
+                    reply,
+                    refusal,
+                    session,
+                    left,
+                    metadata,
+                    commandType,
+                    changeBytes,
+                    change);
         }
     }
 

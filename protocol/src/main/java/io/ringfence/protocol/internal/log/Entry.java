@@ -147,7 +147,7 @@ public final class Entry {
         if (content instanceof Content.Decided c) {
             int bytes = 64 + c.reply().size() + (c.session().isPresent() ? 64 : 0);
             for (Payload event : c.events()) bytes += 16 + event.size();
-            bytes += c.effects().sizeBytes() + c.metadata().sizeBytes();
+            bytes += c.effects().sizeBytes() + c.metadata().sizeBytes() + c.feed().sizeBytes();
             if (!c.commandType().isEmpty()) bytes += 8 + 3 * c.commandType().length();
             // At most three bytes of UTF-8 for a char.
             bytes += c.refusal().map(why -> 3 * why.length()).orElse(0);

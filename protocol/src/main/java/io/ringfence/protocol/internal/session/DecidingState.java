@@ -9,6 +9,8 @@ import io.ringfence.protocol.internal.effects.DeadLetter;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.PendingEffects;
@@ -199,6 +201,24 @@ public record DecidingState<S>(
             return 0;
         }
 
+        /** What this decider logs for the feed. */
+        default FeedDemand demand() {
+            return FeedDemand.NONE;
+        }
+
+        /**
+         * The decider for that feed, and for what its node declares now; this one if they are
+         * unchanged.
+         */
+        default Decider<S> feeding(Feed feed) {
+            return this;
+        }
+
+        /** Empty unless an entity has made that decision. Never throws. */
+        default Optional<FeedRules.Source> sourceOf(Content.Decided content, List<?> decoded) {
+            return Optional.empty();
+        }
+
         /** For the keys of the events that this leader publishes: random, and never 0. */
         default long origin() {
             return 1;
@@ -215,6 +235,18 @@ public record DecidingState<S>(
 
     @Override
     public Prepared decide(Entry command, int version) {
+        return refreshed().decideCommand(command, version);
+    }
+
+    /** This state, with a decider that knows what the next entry has to log for the feed. */
+    @SuppressWarnings("ReferenceEquality") // a change gives another instance
+    DecidingState<S> refreshed() {
+        if (!Feature.FEED.isActive(format)) return this;
+        Decider<S> feeding = machine.feeding(effects.feed());
+        return feeding == machine ? this : with(feeding, state);
+    }
+
+    private Prepared decideCommand(Entry command, int version) {
         Optional<Envelope> envelope = Envelope.of(command.metadata());
         if (envelope.isPresent()) {
             return new Inbox<>(this, version).receive(command, envelope.get());
@@ -266,7 +298,10 @@ public record DecidingState<S>(
         }
         Growth declared = machine.declaredGrowth(command);
         if (declared != Growth.UNKNOWN) return declared;
-        return growth(((DecidingState<S>) decided.after()).state(), content.effects());
+        Growth growth = growth(((DecidingState<S>) decided.after()).state(), content.effects());
+        return growth == Growth.NONE && !content.feed().appended().isEmpty()
+                ? Growth.GROWS
+                : growth;
     }
 
     /**
@@ -381,9 +416,10 @@ public record DecidingState<S>(
     Prepared appended(
             EntryId id,
             long stampMillis,
-            Content.Decided content,
+            Content.Decided made,
             EncodedDecision<S> decision,
             Sessions after) {
+        Content.Decided content = new FeedRules<>(this).fed(id, made, decision.decoded());
         Entry entry = Entry.of(id, stampMillis, content);
         int changeBytes = machine.changeBytes(state, decision.after());
         if (Feature.CHANGE_BYTES.isActive(format) && changeBytes > entry.sizeBytes()) {
@@ -391,12 +427,13 @@ public record DecidingState<S>(
         }
         entry.attachDecoded(decision.decoded());
         PendingEffects pending =
-                effects.after(
-                        id,
-                        stampMillis,
-                        published(content.events(), content.effects()),
-                        content.effects(),
-                        content.metadata());
+                effects.after(id, content.feed())
+                        .after(
+                                id,
+                                stampMillis,
+                                published(content.events(), content.effects()),
+                                content.effects(),
+                                content.metadata());
         return new Prepared(
                 entry,
                 new DecidingState<>(
@@ -429,6 +466,7 @@ public record DecidingState<S>(
             EncodedDecision<S> decision, Metadata metadata, String drained, long freedBytes) {
         List<String> outboxes = decision.effects().outboxes();
         if (outboxes.isEmpty() || Envelope.holdsCommands(drained)) return Optional.empty();
+        if (machine.demand().isActive()) return new FeedRules<>(this).outboxRejection(outboxes);
         long bytes = 0;
         for (Payload event : published(decision.events(), decision.effects())) {
             bytes += OutboxEvent.sizeBytes(event, metadata);
@@ -466,7 +504,7 @@ public record DecidingState<S>(
             long stampMillis,
             int version,
             Function<Supplier<Growth>, Optional<String>> refusal) {
-        return new Timers<>(this).fire(timer, id, stampMillis, version, refusal);
+        return new Timers<>(refreshed()).fire(timer, id, stampMillis, version, refusal);
     }
 
     /**
@@ -476,9 +514,20 @@ public record DecidingState<S>(
     public Acknowledged acknowledge(
             EntryId id,
             long stampMillis,
-            Acknowledgement acknowledgement,
+            Acknowledgement request,
             Optional<Payload> command,
             int version) {
+        return refreshed().decideAcknowledgement(id, stampMillis, request, command, version);
+    }
+
+    private Acknowledged decideAcknowledgement(
+            EntryId id,
+            long stampMillis,
+            Acknowledgement request,
+            Optional<Payload> command,
+            int version) {
+        FeedRules<S> feed = new FeedRules<>(this);
+        Acknowledgement acknowledgement = feed.logged(request);
         String outbox = acknowledgement.outbox();
         EncodedDecision<S> decision = withoutEvents(EntryEffects.NONE);
         Optional<OutboxEvent> event =
@@ -486,14 +535,17 @@ public record DecidingState<S>(
                         ? effects.outbox(outbox)
                                 .deadLetter(acknowledgement.upTo())
                                 .map(DeadLetter::event)
-                        : effects.outbox(outbox).get(acknowledgement.upTo());
+                        : effects.outbox(outbox)
+                                .get(acknowledgement.upTo())
+                                .or(() -> feed.carried(request));
         Metadata metadata = Metadata.NONE;
         // The metadata of one event says nothing about an acknowledgement of several.
         if (event.isPresent()
+                && !acknowledgement.kind().needsFeed()
                 && (command.isPresent() || acknowledgement.kind() != Acknowledgement.Kind.UP_TO)) {
             metadata = Envelope.opened(event.get().metadata());
         }
-        if (command.isPresent() && event.isPresent()) {
+        if (command.isPresent() && event.isPresent() && !event.get().isRepeated()) {
             Entry entry =
                     Entry.of(
                             id,

@@ -109,7 +109,7 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
         return pending.written().keySet().stream().anyMatch(Envelope::isInbox);
     }
 
-    private static Rejection oneTooMany(String name) {
+    static Rejection oneTooMany(String name) {
         return OutboxQueue.overloaded(
                 name,
                 " cannot be used: at most "

@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica.entity.levels;
 
+import io.ringfence.protocol.Index;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -15,14 +16,23 @@ import java.util.stream.Stream;
  * @param freedBytes what those changes have made obsolete
  * @param levels the newest comes first. That one is the tail, which has the changes since the last
  *     step
+ * @param feed the records that the snapshot keeps for consumers. With a stream, the first record
+ *     has version 3, and also the feed's entry and the number of levels of entities
  */
 public record SegmentLayout(
-        long count, long changedBytes, long freedBytes, Timers timers, List<Level> levels) {
+        long count,
+        long changedBytes,
+        long freedBytes,
+        Timers timers,
+        List<Level> levels,
+        FeedLayout feed) {
     public static final SegmentLayout EMPTY =
             new SegmentLayout(0, 0, 0, Timers.NONE, List.of(Level.EMPTY));
 
     private static final byte VERSION = 2;
     private static final int NUMBERS_BYTES = 1 + 5 * Long.BYTES;
+    private static final byte VERSION_WITH_FEED = 3;
+    private static final int NUMBERS_WITH_FEED_BYTES = NUMBERS_BYTES + Long.BYTES + Integer.BYTES;
 
     /**
      * The entries that are timers.
@@ -37,11 +47,18 @@ public record SegmentLayout(
         levels = List.copyOf(levels);
     }
 
+    /** Without a feed. */
+    public SegmentLayout(
+            long count, long changedBytes, long freedBytes, Timers timers, List<Level> levels) {
+        this(count, changedBytes, freedBytes, timers, levels, FeedLayout.NONE);
+    }
+
     /**
      * Whether a snapshot with that first record has a layout, and not the pages of data format 4.
      */
     public static boolean startsWith(byte[] first) {
-        return first.length == NUMBERS_BYTES && first[0] == VERSION;
+        return (first.length == NUMBERS_BYTES && first[0] == VERSION)
+                || (first.length == NUMBERS_WITH_FEED_BYTES && first[0] == VERSION_WITH_FEED);
     }
 
     /** Takes all remaining records. */
@@ -52,42 +69,59 @@ public record SegmentLayout(
         List<Level> levels = new ArrayList<>();
         rest.forEachRemaining(each -> levels.add(Level.read(each)));
         ByteBuffer in = ByteBuffer.wrap(first).position(1);
+        long count = in.getLong();
+        long changed = in.getLong();
+        long freed = in.getLong();
+        Timers timers = new Timers(in.getLong(), in.getLong());
+        if (!in.hasRemaining()) return new SegmentLayout(count, changed, freed, timers, levels);
+        Index at = Index.of(in.getLong());
+        int ofEntities = in.getInt();
+        FeedLayout feed = new FeedLayout(at, levels.subList(ofEntities, levels.size()));
         return new SegmentLayout(
-                in.getLong(),
-                in.getLong(),
-                in.getLong(),
-                new Timers(in.getLong(), in.getLong()),
-                levels);
+                count, changed, freed, timers, levels.subList(0, ofEntities), feed);
     }
 
     public Iterator<byte[]> records() {
-        byte[] first =
-                ByteBuffer.allocate(NUMBERS_BYTES)
-                        .put(VERSION)
+        boolean hasFeed = feed.at().isAfter(Index.ZERO);
+        ByteBuffer first =
+                ByteBuffer.allocate(hasFeed ? NUMBERS_WITH_FEED_BYTES : NUMBERS_BYTES)
+                        .put(hasFeed ? VERSION_WITH_FEED : VERSION)
                         .putLong(count)
                         .putLong(changedBytes)
                         .putLong(freedBytes)
                         .putLong(timers.count())
-                        .putLong(timers.fromMillis())
-                        .array();
-        return Stream.concat(Stream.of(first), levels.stream().map(Level::record)).iterator();
+                        .putLong(timers.fromMillis());
+        if (hasFeed) first.putLong(feed.at().value()).putInt(levels.size());
+        return Stream.concat(Stream.of(first.array()), allLevels().stream().map(Level::record))
+                .iterator();
+    }
+
+    /** Those of the entities, and then those of the feed. */
+    public List<Level> allLevels() {
+        return Stream.concat(levels.stream(), feed.streams().stream()).toList();
+    }
+
+    public SegmentLayout with(FeedLayout other) {
+        return new SegmentLayout(count, changedBytes, freedBytes, timers, levels, other);
     }
 
     public SegmentLayout with(Timers others) {
-        return new SegmentLayout(count, changedBytes, freedBytes, others, levels);
+        return new SegmentLayout(count, changedBytes, freedBytes, others, levels, feed);
     }
 
     /**
-     * In the order of transfers and backups: the lowest level, which changes least, comes first.
+     * In the order of transfers and backups: the feed and the lowest level, which change least,
+     * come first.
      */
     public List<Segment> segments() {
         List<Segment> all = new ArrayList<>();
-        for (int i = levels.size() - 1; i >= 0; i--) all.addAll(levels.get(i).segments());
+        List<Level> every = allLevels();
+        for (int i = every.size() - 1; i >= 0; i--) all.addAll(every.get(i).segments());
         return all;
     }
 
     public boolean contains(Segment segment) {
-        return levels.stream()
+        return allLevels().stream()
                 .anyMatch(
                         level -> {
                             int number = level.segmentOf(segment.first());
@@ -95,6 +129,7 @@ public record SegmentLayout(
                         });
     }
 
+    /** Of the entities, without the feed. */
     public long bytes() {
         return levels.stream().mapToLong(Level::bytes).sum();
     }

@@ -81,13 +81,18 @@ final class SegmentWriter {
 
     /** Ends the open segment, which must exist. */
     Segment seal() {
+        return seal(born, number++);
+    }
+
+    /** Like {@link #seal()}, under another name. */
+    Segment seal(long otherBorn, int otherNumber) {
         byte[] last = endPage();
         flush();
         byte[] rows = index.bytes();
         store.append(rows, rows.length);
         long both = Segment.checksum(checksum, SegmentIndex.checksum(rows, 0, rows.length));
         Segment segment =
-                new Segment(born, number++, both, bytes, rows.length, entries, first, last);
+                new Segment(otherBorn, otherNumber, both, bytes, rows.length, entries, first, last);
         store.seal(segment);
         checksum.reset();
         bytes = 0;

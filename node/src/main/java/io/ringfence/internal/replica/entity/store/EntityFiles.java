@@ -11,6 +11,7 @@ import io.ringfence.persistence.internal.snapshot.ChunkFailure;
 import io.ringfence.persistence.internal.snapshot.ChunkStore;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.persistence.internal.snapshot.SnapshotReader;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import io.ringfence.protocol.internal.message.Local;
@@ -268,8 +269,8 @@ public final class EntityFiles implements EntityTable.Source {
         }
     }
 
-    /** The newest layout with a count in that range. */
-    synchronized SegmentLayout base(long floor, long count) {
+    /** The newest layout with a count in that range, and with no records after that entry. */
+    synchronized SegmentLayout base(long floor, long count, Index at) {
         awaitsRebuild = false;
         Stream<SegmentLayout> known =
                 Stream.of(
@@ -277,7 +278,10 @@ public final class EntityFiles implements EntityTable.Source {
                         current == null ? null : current.layout(),
                         written == null ? null : written.layout());
         return known.filter(each -> each != null && floor <= each.count() && each.count() <= count)
-                .max(Comparator.comparingLong(SegmentLayout::count))
+                .filter(each -> !each.feed().at().isAfter(at))
+                .max(
+                        Comparator.comparingLong(SegmentLayout::count)
+                                .thenComparing(each -> each.feed().at()))
                 .orElseThrow(EntityMap::replaced);
     }
 

@@ -5,6 +5,7 @@ import io.ringfence.internal.replica.entity.levels.EntityPages;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.store.ChangeLog.Change;
 import io.ringfence.internal.replica.entity.store.SpliceChains.Stored;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.util.ArrayList;
@@ -63,6 +64,10 @@ public final class EntityMap {
         }
     }
 
+    private record Logging(boolean splices, FeedDemand demand) {
+        static final Logging NONE = new Logging(false, FeedDemand.NONE);
+    }
+
     private final EntityTable.Source source;
     private final long count;
     private final ChangeLayer newest;
@@ -77,7 +82,7 @@ public final class EntityMap {
     /** All states share it. */
     private final FoldedStates folded;
 
-    private final boolean splicing;
+    private final Logging logging;
 
     private EntityMap(
             EntityTable.Source source,
@@ -87,9 +92,9 @@ public final class EntityMap {
             Tally tally,
             StoredTimers timers,
             FoldedStates folded,
-            boolean splicing) {
+            Logging logging) {
         this.folded = folded;
-        this.splicing = splicing;
+        this.logging = logging;
         this.source = source;
         this.count = count;
         this.newest = newest;
@@ -114,18 +119,26 @@ public final class EntityMap {
                 none,
                 timers,
                 new FoldedStates(),
-                false);
+                Logging.NONE);
     }
 
     /** For a state that was decoded into the heap. */
     EntityMap counting(long changes) {
-        return new EntityMap(source, changes, newest, layers, tally, timers, folded, splicing);
+        return new EntityMap(source, changes, newest, layers, tally, timers, folded, logging);
     }
 
-    /** An equal state on which decisions may log splices, or may not. */
-    public EntityMap splicing(boolean allowed) {
-        if (allowed == splicing) return this;
-        return new EntityMap(source, count, newest, layers, tally, timers, folded, allowed);
+    /**
+     * An equal state on which decisions log what the feed needs, and may log splices or may not.
+     */
+    public EntityMap logging(boolean splices, FeedDemand demand) {
+        if (splices == logging.splices() && demand == logging.demand()) return this;
+        return new EntityMap(
+                source, count, newest, layers, tally, timers, folded, new Logging(splices, demand));
+    }
+
+    /** See {@link #logging}. */
+    public FeedDemand demand() {
+        return logging.demand();
     }
 
     long count() {
@@ -191,7 +204,7 @@ public final class EntityMap {
      */
     public Splice splice(
             String id, Found found, byte[] before, byte[] after, int[] copies, byte[] timers) {
-        if (!splicing || found.heapFrom() < floor()) return null;
+        if (!logging.splices() || found.heapFrom() < floor()) return null;
         Splice.Chain chain =
                 found.splice() == null
                         ? new Splice.Chain(found.heapFrom(), 0)
@@ -315,7 +328,7 @@ public final class EntityMap {
         if (next == null) {
             if (!isFull(changes, needed)) {
                 changes.log().continueAt(changes.length());
-                return new EntityMap(source, to, changes, needed, now, after, folded, splicing);
+                return new EntityMap(source, to, changes, needed, now, after, folded, logging);
             }
             ended = new SharedLayer(changes, to);
             next = ended.after(changes);
@@ -323,7 +336,7 @@ public final class EntityMap {
         }
         List<SharedLayer> more = new ArrayList<>(needed);
         more.add(0, ended);
-        return new EntityMap(source, to, next, List.copyOf(more), now, after, folded, splicing);
+        return new EntityMap(source, to, next, List.copyOf(more), now, after, folded, logging);
     }
 
     private List<SharedLayer> uncovered() {
@@ -403,7 +416,7 @@ public final class EntityMap {
     /** An equal state whose window of timers has a later horizon. Blocks. */
     public EntityMap withMoreTimers() {
         StoredTimers more = timers.reading(scan(StoredTimers.key(timers.window().horizon())));
-        return new EntityMap(source, count, newest, layers, tally, more, folded, splicing);
+        return new EntityMap(source, count, newest, layers, tally, more, folded, logging);
     }
 
     /**
@@ -416,7 +429,7 @@ public final class EntityMap {
         Run since = new HeapChanges(chains(all), earlier.count).sorted().from(new byte[] {0});
         StoredTimers more = timers.with(earlier.timers.window(), since);
         return Optional.of(
-                new EntityMap(source, count, newest, layers, tally, more, folded, splicing));
+                new EntityMap(source, count, newest, layers, tally, more, folded, logging));
     }
 
     /** The stored timers from that position on, in the order in which they fire. Blocks. */

@@ -1,9 +1,14 @@
 package io.ringfence.internal.replica.entity.store;
 
 import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.FeedLayout;
+import io.ringfence.internal.replica.entity.levels.FeedRecord;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.levels.SegmentLayout;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
+import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.FeedStream;
+import java.util.Iterator;
 
 /**
  * The segments of one snapshot, as the states read them. Thread-safe. A read blocks, and may throw
@@ -116,6 +121,16 @@ public final class EntityTable {
         SegmentCache segments = cache();
         if (!segments.keepsPages()) return values.get(id) != null;
         return segments.isComplete() || segments.isInMemory(EntityPages.key(id));
+    }
+
+    /** The records of the feed that this snapshot has. */
+    public FeedLayout feed() {
+        return layout.feed();
+    }
+
+    /** Those of that stream after the id. Waits for the repair of a damaged segment. */
+    public Iterator<FeedRecord> recordsAfter(FeedStream stream, EventId id) {
+        return feed().after(stream, id, files.repair().mendingNow());
     }
 
     /** Bypasses the caches, and waits for the repair of a damaged segment. */

@@ -1,6 +1,8 @@
 package io.ringfence.internal.replica.entity.store;
 
 import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.FeedChanges;
+import io.ringfence.internal.replica.entity.levels.FeedWriter;
 import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.levels.Segment;
@@ -31,12 +33,12 @@ public final class EntityWriter {
     }
 
     /** The state's records in its snapshot. They list segments, which are durable on return. */
-    public Iterator<byte[]> records(EntityMap state, SnapshotWork work) {
+    public Iterator<byte[]> records(EntityMap state, FeedChanges feed, SnapshotWork work) {
         try {
-            return merged(state, work);
+            return merged(state, feed, work);
         } catch (StateUnavailable e) {
             if (!borrowBase(state, work)) throw e;
-            return merged(state, work);
+            return merged(state, feed, work);
         }
     }
 
@@ -54,12 +56,13 @@ public final class EntityWriter {
         }
     }
 
-    private Iterator<byte[]> merged(EntityMap state, SnapshotWork work) {
+    private Iterator<byte[]> merged(EntityMap state, FeedChanges feed, SnapshotWork work) {
         List<ChangeLayer> layers = state.inHeap();
         long floor = layers.get(layers.size() - 1).from();
         try (SnapshotPacer pacer = new SnapshotPacer(work, files.store());
                 SnapshotDraft draft = new SnapshotDraft(files, sizes, pacer)) {
-            SegmentLayout base = draft.hold().keep(() -> files.base(floor, state.count()));
+            SegmentLayout base =
+                    draft.hold().keep(() -> files.base(floor, state.count(), feed.at()));
             SpliceChains chains =
                     new SpliceChains(
                             layers,
@@ -68,7 +71,10 @@ public final class EntityWriter {
             HeapChanges changes = new HeapChanges(chains, base.count());
             pacer.expect(expectedBytes(base, changes), 0, filesPart());
             SegmentLayout layout =
-                    new Merges(sizes, draft).after(base, changes).with(state.timers().all());
+                    new Merges(sizes, draft)
+                            .after(base, changes)
+                            .with(state.timers().all())
+                            .with(new FeedWriter(sizes, draft).after(base.feed(), feed));
             draft.finish(layout);
             files.written(layout, state, work);
             return layout.records();

@@ -55,7 +55,8 @@ final class SegmentCache {
         this.levels = layout.levels();
         this.source = source;
         long allBytes =
-                layout.segments().stream()
+                levels.stream()
+                        .flatMap(level -> level.segments().stream())
                         .mapToLong(each -> each.pageBytes() + HashedPages.heapBytes(each.entries()))
                         .sum();
         this.keepsPages = allBytes <= 2 * keptBytes;

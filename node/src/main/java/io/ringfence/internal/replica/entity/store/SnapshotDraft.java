@@ -126,7 +126,7 @@ final class SnapshotDraft implements SegmentStore, AutoCloseable {
 
     /** Makes the new segments of that layout durable, and reads them back. */
     void finish(SegmentLayout layout) {
-        keepOnly(layout.levels());
+        keepOnly(layout.allLevels());
         pacer.merged(parts.keySet().stream().mapToLong(Segment::bytes).sum());
         try {
             for (Segment each : parts.keySet()) {

@@ -5,6 +5,7 @@ import static io.ringfence.internal.replica.entity.store.StoredReplica.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.internal.replica.entity.levels.FeedChanges;
 import io.ringfence.internal.replica.state.SnapshotWork;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
@@ -169,7 +170,7 @@ class EntityFilesTest {
                     }
                 };
 
-        Iterator<byte[]> records = replica.files.writer().records(next, sweeping);
+        Iterator<byte[]> records = replica.files.writer().records(next, FeedChanges.NONE, sweeping);
         replica.settle();
         replica.newest = replica.write(records);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,8 @@ class SplicesTest {
     }
 
     private static Splice splice(EntityMap map, byte[] before, byte[] after, int... copies) {
-        return map.splicing(true).splice(ID, map.find(ID), before, after, copies, Frames.NONE);
+        return map.logging(true, FeedDemand.NONE)
+                .splice(ID, map.find(ID), before, after, copies, Frames.NONE);
     }
 
     /** As another replica gets it, which has not seen the result. */

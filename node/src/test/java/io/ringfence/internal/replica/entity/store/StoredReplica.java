@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica.entity.store;
 
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.internal.replica.entity.levels.FeedChanges;
 import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.levels.Segment;
 import io.ringfence.internal.replica.state.SnapshotWork;
@@ -130,7 +131,7 @@ public final class StoredReplica implements AutoCloseable {
     }
 
     ChunkedSnapshot prepare(EntityMap state, SnapshotWork work) {
-        ChunkedSnapshot head = write(files.writer().records(state, work));
+        ChunkedSnapshot head = write(files.writer().records(state, FeedChanges.NONE, work));
         files.writer().verify(state, SnapshotReader.of(store, head), work);
         return head;
     }

@@ -1,0 +1,272 @@
+package io.ringfence.protocol.internal.effects;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+
+/**
+ * The streams of a partition of entities, and the positions of their consumers (ADR 0092). It holds
+ * no record. A stream exists while it has a consumer, and keeps the records that one of them has
+ * not passed. Derived from the log alone. Immutable.
+ */
+public final class Feed {
+    public static final Feed NONE = of(List.of(), Map.of(), 0, Index.ZERO);
+
+    /** From this many consumers on, a new one replaces the outboxes that have become empty. */
+    private static final int CONSUMERS_KEPT_MAX = 256;
+
+    /** In the order of their numbers. */
+    private final List<FeedStream> streams;
+
+    private final List<String> streamNames;
+    private final TreePMap<String, FeedConsumer> consumers;
+    private final int nextNumber;
+    private final Index erasedAt;
+
+    private Feed(
+            List<FeedStream> streams,
+            List<String> streamNames,
+            TreePMap<String, FeedConsumer> consumers,
+            int nextNumber,
+            Index erasedAt) {
+        this.streams = streams;
+        this.streamNames = streamNames;
+        this.consumers = consumers;
+        this.nextNumber = nextNumber;
+        this.erasedAt = erasedAt;
+    }
+
+    public static Feed of(
+            List<FeedStream> streams,
+            Map<String, FeedConsumer> consumers,
+            int nextNumber,
+            Index erasedAt) {
+        List<FeedStream> sorted =
+                streams.stream().sorted(Comparator.comparingInt(FeedStream::number)).toList();
+        List<String> names = sorted.stream().map(FeedStream::name).toList();
+        return new Feed(sorted, names, TreePMap.from(consumers), nextNumber, erasedAt);
+    }
+
+    /** The feed after the change of that entry. */
+    public Feed after(EntryId entry, FeedChange change) {
+        Feed next = subscribed(entry, change.subscribed());
+        for (int i = 0; i < change.appended().size(); i++) {
+            next = next.appended(entry, change.appended().get(i));
+        }
+        return next;
+    }
+
+    /** Those subscriptions that would add a consumer or a stream, or lengthen a retention. */
+    public List<Subscription> lacking(List<Subscription> declared) {
+        for (int i = 0; i < declared.size(); i++) {
+            if (lacks(declared.get(i))) return declared.stream().filter(this::lacks).toList();
+        }
+        return List.of();
+    }
+
+    public boolean lacks(Subscription wanted) {
+        FeedConsumer known = consumers.get(wanted.consumer());
+        return known == null
+                || known.retentionMillis() < wanted.retentionMillis()
+                || !known.streams().containsAll(wanted.streams());
+    }
+
+    /** The feed that the records of that entry are appended to. */
+    public Feed subscribed(EntryId entry, List<Subscription> all) {
+        if (all.isEmpty()) return this;
+        Feed next = consumers.size() < CONSUMERS_KEPT_MAX ? this : withoutEmptyOutboxes();
+        for (Subscription each : all) next = next.subscribed(EventId.before(entry), each);
+        return next;
+    }
+
+    private Feed subscribed(EventId now, Subscription wanted) {
+        List<FeedStream> more = new ArrayList<>(streams);
+        int number = nextNumber;
+        for (String name : wanted.streams()) {
+            if (!streamNames.contains(name)) {
+                more.add(new FeedStream(name, number++, now, now, 0, 0));
+            }
+        }
+        EventId start = wanted.fromOldest() ? EventId.ZERO : now;
+        FeedConsumer known =
+                consumers.getOrDefault(
+                        wanted.consumer(),
+                        new FeedConsumer(
+                                List.of(), start, Index.ZERO, EntryId.ZERO, EventId.ZERO, 0));
+        FeedConsumer next =
+                new FeedConsumer(
+                        Stream.concat(known.streams().stream(), wanted.streams().stream())
+                                .distinct()
+                                .sorted()
+                                .toList(),
+                        isDrained(known) && !known.streams().isEmpty() ? now : known.position(),
+                        Index.ZERO,
+                        known.rewound(),
+                        known.repeatsUpTo(),
+                        wanted.retentionMillis());
+        return of(more, consumers.plus(wanted.consumer(), next), number, erasedAt);
+    }
+
+    private Feed withoutEmptyOutboxes() {
+        Feed next = this;
+        for (var each : consumers.entrySet()) {
+            FeedConsumer consumer = each.getValue();
+            if (consumer.isPublishedOnly() && isDrained(consumer)) {
+                next = next.without(each.getKey());
+            }
+        }
+        return next;
+    }
+
+    private Feed appended(EntryId entry, FeedChange.Append append) {
+        FeedStream[] all = streams.toArray(FeedStream[]::new);
+        int at = 0;
+        while (all[at].number() != append.stream()) at++;
+        FeedStream before = all[at];
+        TreePMap<String, FeedConsumer> woken = consumers;
+        for (var each : consumers.entrySet()) {
+            FeedConsumer consumer = each.getValue();
+            if (before.hasAfter(consumer.position())) continue;
+            if (consumer.streams().contains(before.name()) && isDrained(consumer)) {
+                Index previous = EventId.before(entry).entry().index();
+                woken = woken.plus(each.getKey(), consumer.idleUpTo(previous));
+            }
+        }
+        all[at] =
+                new FeedStream(
+                        before.name(),
+                        before.number(),
+                        before.floor(),
+                        new EventId(entry, append.records() - 1),
+                        append.ordinal() + append.records(),
+                        append.offset() + append.bytes());
+        return new Feed(List.of(all), streamNames, woken, nextNumber, erasedAt);
+    }
+
+    /** The feed after an entry with that acknowledgement. */
+    Feed after(EntryId entry, Acknowledgement a) {
+        if (a.kind() == Acknowledgement.Kind.ERASE) {
+            return new Feed(streams, streamNames, consumers, nextNumber, entry.index());
+        }
+        FeedConsumer consumer = consumers.get(a.outbox());
+        if (consumer == null) return this;
+        return switch (a.kind()) {
+            case UP_TO, TAKE -> with(a.outbox(), consumer.at(a.upTo()));
+            case REWIND -> with(a.outbox(), consumer.rewound(a.upTo(), entry));
+            case REMOVE -> without(a.outbox());
+            default -> this;
+        };
+    }
+
+    private Feed with(String name, FeedConsumer consumer) {
+        TreePMap<String, FeedConsumer> all = consumers.plus(name, consumer);
+        return new Feed(needed(all), streamNames, all, nextNumber, erasedAt);
+    }
+
+    private Feed without(String name) {
+        TreePMap<String, FeedConsumer> others = consumers.minus(name);
+        return of(needed(others), others, nextNumber, erasedAt);
+    }
+
+    /** The streams that those consumers read, without the records that all of them have passed. */
+    private List<FeedStream> needed(Map<String, FeedConsumer> all) {
+        List<FeedStream> needed = new ArrayList<>();
+        for (FeedStream stream : streams) {
+            all.values().stream()
+                    .filter(consumer -> consumer.streams().contains(stream.name()))
+                    .map(FeedConsumer::position)
+                    .min(Comparator.naturalOrder())
+                    .ifPresent(slowest -> needed.add(stream.droppingUpTo(slowest)));
+        }
+        return List.copyOf(needed);
+    }
+
+    /** Whether the consumer has passed all records of its streams. */
+    public boolean isDrained(FeedConsumer consumer) {
+        return !hasAfter(consumer, consumer.position());
+    }
+
+    /** Whether a record of the consumer's streams follows that id. It may have been erased. */
+    public boolean hasAfter(FeedConsumer consumer, EventId id) {
+        for (int i = 0; i < streams.size(); i++) {
+            FeedStream stream = streams.get(i);
+            if (stream.hasAfter(id) && consumer.streams().contains(stream.name())) return true;
+        }
+        return false;
+    }
+
+    /** The id of the newest record of the consumer's streams. */
+    public EventId last(FeedConsumer consumer) {
+        return streamsOf(consumer).stream()
+                .map(FeedStream::last)
+                .reduce(EventId.ZERO, EventId::max);
+    }
+
+    public List<FeedStream> streams() {
+        return streams;
+    }
+
+    public List<FeedStream> streamsOf(FeedConsumer consumer) {
+        return streams.stream().filter(each -> consumer.streams().contains(each.name())).toList();
+    }
+
+    /** The same instance as long as no subscription and no removal changes the feed. */
+    public List<String> streamNames() {
+        return streamNames;
+    }
+
+    public Optional<FeedStream> stream(String name) {
+        int at = streamNames.indexOf(name);
+        return at < 0 ? Optional.empty() : Optional.of(streams.get(at));
+    }
+
+    public SortedMap<String, FeedConsumer> consumers() {
+        return consumers;
+    }
+
+    public Optional<FeedConsumer> consumer(String name) {
+        return Optional.ofNullable(consumers.get(name));
+    }
+
+    /** The {@link FeedStream#number} of the next new stream. */
+    public int nextNumber() {
+        return nextNumber;
+    }
+
+    /** The last entry that has erased records; zero without one. */
+    public Index erasedAt() {
+        return erasedAt;
+    }
+
+    /** Whether the partition has never had a consumer. */
+    public boolean isEmpty() {
+        return nextNumber == 0 && erasedAt.equals(Index.ZERO);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Feed that
+                && streams.equals(that.streams)
+                && consumers.equals(that.consumers)
+                && nextNumber == that.nextNumber
+                && erasedAt.equals(that.erasedAt);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(streams, consumers, nextNumber, erasedAt);
+    }
+
+    @Override
+    public String toString() {
+        return "streams " + streams + ", consumers " + consumers;
+    }
+}

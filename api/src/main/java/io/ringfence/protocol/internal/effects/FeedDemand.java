@@ -1,0 +1,58 @@
+package io.ringfence.protocol.internal.effects;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a leader has to log for the {@link Feed}, including the subscriptions that its next entry
+ * adds.
+ *
+ * @param isActive whether the group has a feed: it has entities, and the data format allows one
+ * @param declared the subscriptions of the leader's node
+ * @param known the {@link Feed#streamNames} that this demand was computed from
+ * @param events the kinds whose events have a stream
+ * @param histories the kinds whose decisions have a stream
+ */
+public record FeedDemand(
+        boolean isActive,
+        List<Subscription> declared,
+        List<String> known,
+        Set<String> events,
+        Set<String> histories) {
+    public static final FeedDemand NONE =
+            new FeedDemand(false, List.of(), List.of(), Set.of(), Set.of());
+
+    /** The demand of a group that has a feed. This instance if neither argument has changed it. */
+    @SuppressWarnings("ReferenceEquality") // each decision calls it, and a change is a new list
+    public FeedDemand of(List<Subscription> subscriptions, Feed feed) {
+        List<String> names = feed.streamNames();
+        if (isActive && subscriptions == declared && names == known) return this;
+        List<String> all =
+                Stream.concat(
+                                names.stream(),
+                                subscriptions.stream().flatMap(each -> each.streams().stream()))
+                        .toList();
+        return new FeedDemand(
+                true,
+                subscriptions,
+                names,
+                kinds(all, Streams::kindOfEvents),
+                kinds(all, Streams::kindOfHistory));
+    }
+
+    private static Set<String> kinds(
+            List<String> streams, Function<String, Optional<String>> kindOf) {
+        return streams.stream()
+                .flatMap(name -> kindOf.apply(name).stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Whether the events of that kind have to be logged, also if they are not published. */
+    public boolean needsEvents(String kind) {
+        return events.contains(kind) || histories.contains(kind);
+    }
+}

@@ -1,0 +1,229 @@
+package io.ringfence.protocol.internal.session;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.internal.effects.Acknowledgement;
+import io.ringfence.protocol.internal.effects.Acknowledgement.Detail;
+import io.ringfence.protocol.internal.effects.Acknowledgement.Kind;
+import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedChange;
+import io.ringfence.protocol.internal.effects.FeedConsumer;
+import io.ringfence.protocol.internal.effects.FeedDemand;
+import io.ringfence.protocol.internal.effects.FeedStream;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
+import io.ringfence.protocol.internal.effects.Streams;
+import io.ringfence.protocol.internal.effects.Subscription;
+import io.ringfence.protocol.internal.log.Content;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What a leader's entries do to the feed (ADR 0092). */
+public record FeedRules<S>(DecidingState<S> ahead) {
+    /**
+     * The decision of one entity, as the streams get it.
+     *
+     * @param events how many of its events the entry has
+     * @param eventBytes about what their records take on disk
+     * @param decisionBytes the same for its record in a history; 0 if no history gets it
+     */
+    public record Source(String kind, int events, int eventBytes, int decisionBytes) {}
+
+    private Feed feed() {
+        return ahead.effects().feed();
+    }
+
+    private FeedDemand demand() {
+        return ahead.machine().demand();
+    }
+
+    /**
+     * The content with the subscriptions that the feed lacks, and with its records. The feed gets
+     * the events that the decision publishes, in place of the outboxes in the heap.
+     */
+    Content.Decided fed(EntryId id, Content.Decided content, List<?> decoded) {
+        FeedDemand demand = demand();
+        if (!demand.isActive()) return content;
+        List<String> outboxes = content.effects().outboxes();
+        List<Subscription> subscribed = feed().lacking(demand.declared());
+        if (outboxes.isEmpty() && subscribed.isEmpty() && feed().streams().isEmpty()) {
+            return content;
+        }
+        Optional<Source> source = ahead.machine().sourceOf(content, decoded);
+        subscribed = withShortened(subscribed, content.effects());
+        List<String> published = List.of();
+        if (!outboxes.isEmpty() && source.filter(s -> s.events() > 0).isPresent()) {
+            Feed declared = feed().subscribed(id, subscribed);
+            published = notSubscribed(declared, outboxes, source.get().kind());
+            subscribed = withOutboxes(subscribed, declared, published);
+        }
+        Feed next = feed().subscribed(id, subscribed);
+        List<FeedChange.Append> appended =
+                source.isEmpty() ? List.of() : appended(next, source.get(), published);
+        long origin = appended.isEmpty() ? 0 : ahead.machine().origin();
+        return content.feeding(
+                withoutShortening(content.effects().withoutOutboxes()),
+                new FeedChange(subscribed, origin, appended));
+    }
+
+    /** An outbox that gets all events of the kind must not get one twice. */
+    private static List<String> notSubscribed(Feed feed, List<String> outboxes, String kind) {
+        String all = Streams.events(kind);
+        return outboxes.stream()
+                .distinct()
+                .filter(
+                        name ->
+                                feed.consumer(name)
+                                        .filter(c -> c.streams().contains(all))
+                                        .isEmpty())
+                .toList();
+    }
+
+    /** A subscription may remove empty outboxes, so all of the entry's are named, or none. */
+    private static List<Subscription> withOutboxes(
+            List<Subscription> subscribed, Feed feed, List<String> published) {
+        List<Subscription> wanted = published.stream().map(Subscription::toPublished).toList();
+        if (subscribed.isEmpty() && feed.lacking(wanted).isEmpty()) return subscribed;
+        List<Subscription> all = new ArrayList<>(subscribed);
+        all.addAll(wanted);
+        return all;
+    }
+
+    private static List<FeedChange.Append> appended(
+            Feed feed, Source source, List<String> published) {
+        List<FeedChange.Append> all = new ArrayList<>(2);
+        for (int i = 0; i < feed.streams().size(); i++) {
+            FeedStream stream = feed.streams().get(i);
+            if (Streams.isHistoryOf(stream.name(), source.kind())) {
+                if (source.decisionBytes() > 0) all.add(append(stream, 1, source.decisionBytes()));
+            } else if (source.events() > 0
+                    && (Streams.isEventsOf(stream.name(), source.kind())
+                            || Streams.isPublishedTo(stream.name(), published))) {
+                all.add(append(stream, source.events(), source.eventBytes()));
+            }
+        }
+        return all;
+    }
+
+    private static FeedChange.Append append(FeedStream stream, int records, int bytes) {
+        return new FeedChange.Append(
+                stream.number(), stream.records(), stream.bytes(), records, bytes);
+    }
+
+    /** The removal of a retention that this node declares only shortens it to the declared one. */
+    private Optional<Subscription> shortened(EntryEffects effects) {
+        return effects.acknowledged()
+                .filter(a -> a.kind() == Kind.REMOVE)
+                .flatMap(a -> declared(a.outbox()));
+    }
+
+    private List<Subscription> withShortened(List<Subscription> lacking, EntryEffects effects) {
+        Optional<Subscription> shorter = shortened(effects);
+        if (shorter.isEmpty()) return lacking;
+        List<Subscription> all = new ArrayList<>(lacking);
+        all.add(shorter.get());
+        return all;
+    }
+
+    private EntryEffects withoutShortening(EntryEffects effects) {
+        return shortened(effects)
+                .map(kept -> effects.acknowledging(nothing(kept.consumer())))
+                .orElse(effects);
+    }
+
+    private Optional<Subscription> declared(String consumer) {
+        return demand().declared().stream().filter(s -> s.consumer().equals(consumer)).findFirst();
+    }
+
+    /** Why no further outbox may get events. */
+    Optional<Rejection> outboxRejection(List<String> outboxes) {
+        if (feed().consumers().size() + outboxes.size() <= EffectsLimits.OUTBOXES_MAX) {
+            return Optional.empty();
+        }
+        long waiting = feed().consumers().keySet().stream().filter(this::hasBacklog).count();
+        for (String name : outboxes) {
+            if (!hasBacklog(name) && ++waiting > EffectsLimits.OUTBOXES_MAX) {
+                return Optional.of(EffectsLimits.oneTooMany(name));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasBacklog(String outbox) {
+        return feed().consumer(outbox)
+                .filter(each -> each.isPublishedOnly() && !feed().isDrained(each))
+                .isPresent();
+    }
+
+    /** Why that request cannot change the feed. */
+    public Optional<String> whyInvalid(Acknowledgement a) {
+        if (!a.kind().needsFeed()) return Optional.empty();
+        if (!ahead.refreshed().machine().demand().isActive()) {
+            return Optional.of(
+                    "this needs a group of entities, and data format 6: upgrade all nodes");
+        }
+        if (a.kind() == Kind.ERASE || a.kind() == Kind.TAKE) return Optional.empty();
+        Optional<FeedConsumer> consumer = feed().consumer(a.outbox());
+        if (a.kind() == Kind.REMOVE) {
+            return new FeedRules<>(ahead.refreshed())
+                    .declared(a.outbox())
+                    .filter(declared -> declared.retentionMillis() == 0)
+                    .map(
+                            declared ->
+                                    "the leader's node still has "
+                                            + a.outbox()
+                                            + ": remove it from the code of all nodes first");
+        }
+        if (consumer.filter(this::readsKeptEvents).isPresent()) return Optional.empty();
+        return Optional.of(
+                "no kept events can be read again by "
+                        + a.outbox()
+                        + ": that needs fromOldest or fromNow, and a kind with a retention");
+    }
+
+    private boolean readsKeptEvents(FeedConsumer consumer) {
+        return consumer.retentionMillis() == 0
+                && consumer.streams().stream()
+                        .flatMap(stream -> Streams.kindOfEvents(stream).stream())
+                        .anyMatch(kind -> feed().consumer(Streams.KEPT + kind).isPresent());
+    }
+
+    /**
+     * The request as its entry records it. One from before a rewind changes nothing, or it would
+     * skip the events that are to be read again.
+     */
+    Acknowledgement logged(Acknowledgement a) {
+        if (a.kind() == Kind.ERASE) return a;
+        Optional<FeedConsumer> consumer = feed().consumer(a.outbox());
+        if (isStale(a) || (a.kind() == Kind.TAKE && consumer.isEmpty())) return nothing(a.outbox());
+        if (a.kind() != Kind.TAKE) return a.with(Detail.NONE);
+        return a.with(Detail.ofEvents(waiting(consumer.get(), a)));
+    }
+
+    /** The event of a handler's command, if the request has it, and it still waits in the feed. */
+    Optional<OutboxEvent> carried(Acknowledgement a) {
+        if (a.kind() != Kind.UP_TO || isStale(a)) return Optional.empty();
+        return feed().consumer(a.outbox()).stream()
+                .flatMap(consumer -> waiting(consumer, a).stream())
+                .filter(event -> event.id().equals(a.upTo()))
+                .findFirst();
+    }
+
+    private static List<OutboxEvent> waiting(FeedConsumer consumer, Acknowledgement a) {
+        return a.detail().events().stream()
+                .filter(event -> event.id().isAfter(consumer.position()))
+                .map(consumer::delivered)
+                .toList();
+    }
+
+    private boolean isStale(Acknowledgement a) {
+        EntryId now = feed().consumer(a.outbox()).map(FeedConsumer::rewound).orElse(EntryId.ZERO);
+        return a.detail().rewound().filter(known -> !known.equals(now)).isPresent();
+    }
+
+    private static Acknowledgement nothing(String outbox) {
+        return new Acknowledgement(outbox, EventId.ZERO);
+    }
+}
