@@ -35,6 +35,7 @@ import io.ringfence.protocol.internal.leader.Replication;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Growth;
+import io.ringfence.protocol.internal.session.Decider;
 import io.ringfence.protocol.internal.session.DecidingState;
 import io.ringfence.protocol.internal.session.EffectsLimits;
 import io.ringfence.protocol.internal.session.FeedRules;
@@ -64,7 +65,7 @@ public record EventDecider<S, C>(
         TypeLimits types,
         ReadAhead<C> reads,
         FeedDemand demand)
-        implements DecidingState.Decider<S> {
+        implements Decider<S> {
     private static final SecureRandom ORIGINS = new SecureRandom();
 
     /** A batch of reads includes the timers that are due within this time. */

@@ -35,7 +35,7 @@ public final class FeedEntries {
 
     private FeedEntries() {}
 
-    /** See {@code DecidingState.Decider.sourceOf}. */
+    /** See {@code Decider.sourceOf}. */
     static Optional<FeedRules.Source> sourceOf(Content.Decided content, List<EntityEvent> events) {
         if (content.events().isEmpty()) {
             // A held message is decided later, by an entry of its own.

@@ -22,17 +22,17 @@ public interface ReadAhead<C> {
         return true;
     }
 
-    /** See {@code DecidingState.Decider.withMoreTimers}. */
+    /** See {@code Decider.withMoreTimers}. */
     default <S> Optional<S> withMoreTimers(S state) {
         return Optional.empty();
     }
 
-    /** See {@code DecidingState.Decider.hasTimersByKey}. */
+    /** See {@code Decider.hasTimersByKey}. */
     default boolean hasTimersByKey() {
         return false;
     }
 
-    /** See {@code DecidingState.Decider.timersOf}. */
+    /** See {@code Decider.timersOf}. */
     default List<ScheduledTimer> timersOf(Object state, Payload request, PendingEffects heap) {
         return List.of();
     }

@@ -70,7 +70,7 @@ public interface StateStorage {
         return false;
     }
 
-    /** See {@code DecidingState.Decider.sourceOf}. */
+    /** See {@code Decider.sourceOf}. */
     default Optional<FeedRules.Source> sourceOf(Content.Decided content, List<?> decoded) {
         return Optional.empty();
     }
@@ -109,7 +109,7 @@ public interface StateStorage {
         return 0;
     }
 
-    /** See {@code DecidingState.Decider.postponed}. */
+    /** See {@code Decider.postponed}. */
     default <S> EncodedDecision<S> postponed(S state, ScheduledTimer later) {
         throw new IllegalStateException("the state has no timers");
     }

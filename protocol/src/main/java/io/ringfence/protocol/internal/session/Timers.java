@@ -53,7 +53,7 @@ record Timers<S>(DecidingState<S> ahead) {
             long stampMillis,
             int version,
             Function<Supplier<Growth>, Optional<String>> refusal) {
-        DecidingState.Decider<S> machine = ahead.machine();
+        Decider<S> machine = ahead.machine();
         EncodedDecision<S> made =
                 ahead.readable(
                         machine.onTimer(ahead.state(), timer.key(), id, stampMillis, version));

@@ -10,6 +10,7 @@ import io.ringfence.protocol.internal.log.SpeculativeState;
 import io.ringfence.protocol.internal.message.MachineMessage;
 import io.ringfence.protocol.internal.message.Message;
 import io.ringfence.protocol.internal.replica.SafetyRules;
+import io.ringfence.protocol.internal.session.Decider;
 import io.ringfence.protocol.internal.session.DecidingState;
 import io.ringfence.protocol.internal.session.Sessions;
 import io.ringfence.protocol.internal.types.TypeReaders;
@@ -156,7 +157,7 @@ final class SimDecisions {
     }
 
     private SpeculativeState at(SimNode n, long applied) {
-        DecidingState.Decider<EntryId> plain = n.release.decider(reads.before(decider));
+        Decider<EntryId> plain = n.release.decider(reads.before(decider));
         if (!storedTimers.isActive()) return at(plain, stateAfter(applied), applied);
         // The replica has either applied the whole log, or was just restored from a snapshot.
         SimTimerStore timers = effects.storedAfter(applied);
@@ -165,7 +166,7 @@ final class SimDecisions {
         return at(storedTimers.around(plain, n), state, applied);
     }
 
-    private <S> SpeculativeState at(DecidingState.Decider<S> machine, S state, long applied) {
+    private <S> SpeculativeState at(Decider<S> machine, S state, long applied) {
         Sessions open = sessions.after(applied);
         return new DecidingState<>(
                 machine,

@@ -7,7 +7,6 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Growth;
 import io.ringfence.protocol.internal.log.SpeculativeState;
-import io.ringfence.protocol.internal.session.DecidingState;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +26,7 @@ final class SimGrowth implements SpeculativeState {
                     Growth.GROWS);
 
     /** An event-sourced state machine whose state is the entry that changed it last. */
-    interface Decider extends DecidingState.Decider<EntryId> {
+    interface Decider extends io.ringfence.protocol.internal.session.Decider<EntryId> {
         @Override
         default Growth declaredGrowth(Payload command) {
             return declared(command);

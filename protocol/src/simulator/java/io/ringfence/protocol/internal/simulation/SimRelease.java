@@ -7,7 +7,7 @@ import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
-import io.ringfence.protocol.internal.session.DecidingState;
+import io.ringfence.protocol.internal.session.Decider;
 import io.ringfence.protocol.internal.session.EffectsLimits;
 import io.ringfence.protocol.internal.types.TypeComparison;
 import io.ringfence.protocol.internal.types.TypeGraph;
@@ -48,7 +48,7 @@ record SimRelease(int number, boolean manual, boolean entities) {
         return words.length < 2 ? 0 : Integer.parseInt(words[1]);
     }
 
-    DecidingState.Decider<EntryId> decider(SimGrowth.Decider plain) {
+    Decider<EntryId> decider(SimGrowth.Decider plain) {
         return number == 0 ? plain : new Typed(this, plain, List.of());
     }
 

@@ -26,6 +26,7 @@ import io.ringfence.protocol.internal.log.Growth;
 import io.ringfence.protocol.internal.log.Log;
 import io.ringfence.protocol.internal.message.Local;
 import io.ringfence.protocol.internal.message.MachineMessage;
+import io.ringfence.protocol.internal.session.Decider;
 import io.ringfence.protocol.internal.session.DecidingState;
 import io.ringfence.protocol.internal.session.EffectsLimits;
 import io.ringfence.protocol.internal.session.Sessions;
@@ -54,7 +55,7 @@ final class EffectsFixture {
 
     private record Machine(
             EffectsLimits limits, TypeReaders readers, Set<String> onDisk, Set<String> faulty)
-            implements DecidingState.Decider<String> {
+            implements Decider<String> {
         @Override
         public Machine readBy(TypeReaders now) {
             return now.equals(readers) ? this : new Machine(limits, now, onDisk, faulty);
@@ -198,7 +199,7 @@ final class EffectsFixture {
 
     /** A leader that has found those timers and outboxes. */
     static EffectsFixture resuming(Program all, PendingEffects found) {
-        DecidingState.Decider<String> machine = state().machine();
+        Decider<String> machine = state().machine();
         return new EffectsFixture(
                 all, new DecidingState<>(machine, "", Sessions.NONE, all.format(), found, 0));
     }

@@ -32,6 +32,7 @@ import io.ringfence.protocol.internal.message.Message;
 import io.ringfence.protocol.internal.message.Report;
 import io.ringfence.protocol.internal.message.Response;
 import io.ringfence.protocol.internal.replica.SafetyRules;
+import io.ringfence.protocol.internal.session.Decider;
 import io.ringfence.protocol.internal.session.DecidingState;
 import io.ringfence.protocol.internal.session.Sessions;
 import io.ringfence.protocol.internal.values.Follower;
@@ -116,7 +117,7 @@ public final class LeaderFixture {
 
     /** The next decisions become entries of that size, however small their commands are. */
     LeaderFixture withEntriesOf(int bytes) {
-        DecidingState.Decider<String> large =
+        Decider<String> large =
                 (none, command, version) ->
                         new EncodedDecision<>(
                                 List.of(Payload.wrap(new byte[bytes])),

@@ -19,7 +19,7 @@ class ChangeBytesTest {
     private static final int FORMAT = Feature.CHANGE_BYTES.format();
 
     /** Its state is the size of its changes. */
-    private record Growing(int bytes) implements DecidingState.Decider<Integer> {
+    private record Growing(int bytes) implements Decider<Integer> {
         @Override
         public EncodedDecision<Integer> decide(Integer state, Entry c, int version) {
             return new EncodedDecision<>(
