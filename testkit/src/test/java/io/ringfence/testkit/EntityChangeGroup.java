@@ -92,7 +92,7 @@ public final class EntityChangeGroup implements AutoCloseable {
         int revision = kind.states().last();
         byte[] stored = kind.states().write(id, entity.state(state), revision);
         GivenState given = new GivenState(WholeState.of(kind, id, stored).json(), revision, true);
-        return new Repair.Import(id, Optional.of(given), Optional.empty(), true, "");
+        return new Repair.Import(id, Optional.of(given), Optional.empty(), true, "", 0);
     }
 
     /** A group that has never had the earlier release has stored none of its defaults. */

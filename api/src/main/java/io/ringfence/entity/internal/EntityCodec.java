@@ -37,6 +37,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     private static final byte[] PAGE = {'P'};
     private static final byte[] REPAIRED = {'R'};
     private static final byte[] YES = {1};
+    private static final String MORE_AFTER = ">";
     private static final ByteBuffer SCAN = ByteBuffer.wrap(Frames.bytes("{\"@\":{\"Scan\":"));
 
     private static final ByteBuffer LARGE =
@@ -167,7 +168,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     }
 
     private static byte[] encodePage(EntityReply.Page page) {
-        List<byte[]> parts = new ArrayList<>(List.of(PAGE, page.more() ? YES : Frames.NONE));
+        List<byte[]> parts = new ArrayList<>(List.of(PAGE, more(page)));
         for (EntityReply.Page.Item item : page.items()) {
             parts.add(Frames.bytes(item.key()));
             parts.add(item.value());
@@ -175,12 +176,22 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         return Frames.join(parts.toArray(byte[][]::new));
     }
 
+    /** The last key is written only if no item has it, so a page of one item is no larger. */
+    private static byte[] more(EntityReply.Page page) {
+        if (!page.more()) return Frames.NONE;
+        boolean plain = page.equals(new EntityReply.Page(page.items(), true));
+        return plain ? YES : Frames.bytes(MORE_AFTER + page.lastKey());
+    }
+
     private static EntityReply.Page page(List<byte[]> parts) {
         List<EntityReply.Page.Item> items = new ArrayList<>();
         for (int i = 2; i < parts.size(); i += 2) {
             items.add(new EntityReply.Page.Item(Frames.text(parts.get(i)), parts.get(i + 1)));
         }
-        return new EntityReply.Page(items, parts.get(1).length > 0);
+        String more = Frames.text(parts.get(1));
+        return more.startsWith(MORE_AFTER)
+                ? new EntityReply.Page(items, true, more.substring(MORE_AFTER.length()))
+                : new EntityReply.Page(items, !more.isEmpty());
     }
 
     private EntityReply.Reply reply(byte[] bytes) {

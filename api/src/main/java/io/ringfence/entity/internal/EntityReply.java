@@ -73,14 +73,16 @@ public sealed interface EntityReply {
     /**
      * Consecutive entities, in the order of their keys.
      *
-     * @param more whether later entities exist. The page is then not empty
+     * @param more whether later entities may exist. The page may be empty even so
+     * @param lastKey the next page starts after this key
      */
-    record Page(List<Item> items, boolean more) implements EntityReply {
+    record Page(List<Item> items, boolean more, String lastKey) implements EntityReply {
         /** The value is in the {@link EntityQuery.Scan.Form} of the scan. */
         public record Item(String key, byte[] value) {}
 
-        public String lastKey() {
-            return items.get(items.size() - 1).key();
+        /** A page that ends with its last item. */
+        public Page(List<Item> items, boolean more) {
+            this(items, more, items.isEmpty() ? "" : items.get(items.size() - 1).key());
         }
     }
 }

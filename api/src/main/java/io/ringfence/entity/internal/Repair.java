@@ -21,7 +21,9 @@ public sealed interface Repair {
     /** An empty {@code digest} matches any state. */
     record Delete(String id, String digest) implements Repair {}
 
-    /** Deletes the entity if it exists. Otherwise its entry does not have the id. */
+    /**
+     * Deletes the entity and its count of events. Without either, its entry does not have the id.
+     */
     record Erase(String id) implements Repair {}
 
     /**
@@ -30,13 +32,15 @@ public sealed interface Repair {
      * @param state empty for an entity that has only timers
      * @param timers their times by name; empty if the entity keeps its timers
      * @param digest that of the exported line, which a replacement requires; empty for none
+     * @param sequence the least that the entity's count of events is afterwards
      */
     record Import(
             String id,
             Optional<GivenState> state,
             Optional<SortedMap<String, Long>> timers,
             boolean replaces,
-            String digest)
+            String digest,
+            long sequence)
             implements Repair {}
 
     /**
@@ -50,8 +54,10 @@ public sealed interface Repair {
         if (this instanceof Delete c) return join("D", c.digest(), Optional.empty(), List.of());
         if (this instanceof Erase) return join("e", "", Optional.empty(), List.of());
         Import c = (Import) this;
-        List<byte[]> timers = c.timers().map(Repair::encoded).stream().toList();
-        return join(c.replaces() ? "o" : "i", c.digest(), c.state(), timers);
+        byte[] sequence = Frames.bytes(Long.toString(c.sequence()));
+        List<byte[]> more =
+                c.timers().map(all -> List.of(sequence, encoded(all))).orElse(List.of(sequence));
+        return join(c.replaces() ? "o" : "i", c.digest(), c.state(), more);
     }
 
     private byte[] join(String code, String digest, Optional<GivenState> state, List<byte[]> more) {
@@ -83,8 +89,10 @@ public sealed interface Repair {
             case "R", "r" -> new Replace(id, state(parts).orElseThrow(), digest);
             case "D" -> new Delete(id, digest);
             case "e" -> new Erase(id);
-            case "I", "i" -> new Import(id, state(parts), timers(parts), false, digest);
-            case "O", "o" -> new Import(id, state(parts), timers(parts), true, digest);
+            case "I", "i" ->
+                    new Import(id, state(parts), timers(parts), false, digest, sequence(parts));
+            case "O", "o" ->
+                    new Import(id, state(parts), timers(parts), true, digest, sequence(parts));
             default -> throw AwaitsUpgrade.ofUnknown("this repair of an entity", null);
         };
     }
@@ -98,10 +106,14 @@ public sealed interface Repair {
                 new GivenState(json, Integer.parseInt(revision), parts.get(5).length > 0));
     }
 
+    private static long sequence(List<byte[]> parts) {
+        return parts.size() <= 6 ? 0 : Long.parseLong(Frames.text(parts.get(6)));
+    }
+
     private static Optional<SortedMap<String, Long>> timers(List<byte[]> parts) {
-        if (parts.size() <= 6) return Optional.empty();
+        if (parts.size() <= 7) return Optional.empty();
         SortedMap<String, Long> timers = new TreeMap<>();
-        List<byte[]> pairs = Frames.split(parts.get(6), 0);
+        List<byte[]> pairs = Frames.split(parts.get(7), 0);
         for (int i = 0; i < pairs.size(); i += 2) {
             timers.put(Frames.text(pairs.get(i)), Long.valueOf(Frames.text(pairs.get(i + 1))));
         }

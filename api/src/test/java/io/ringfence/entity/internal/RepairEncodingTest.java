@@ -22,8 +22,8 @@ class RepairEncodingTest {
         Optional<SortedMap<String, Long>> timers = Optional.of(new TreeMap<>(Map.of("fee", 5L)));
         Repair[] repairs = {
             new Repair.Replace(ID, state, DIGEST),
-            new Repair.Import(ID, Optional.of(state), Optional.empty(), false, ""),
-            new Repair.Import(ID, Optional.of(state), timers, true, DIGEST)
+            new Repair.Import(ID, Optional.of(state), Optional.empty(), false, "", 0),
+            new Repair.Import(ID, Optional.of(state), timers, true, DIGEST, 300)
         };
 
         for (Repair repair : repairs) {
@@ -39,7 +39,8 @@ class RepairEncodingTest {
 
         assertThat(fromEarlierNode("R", DIGEST)).isEqualTo(new Repair.Replace(ID, unnamed, DIGEST));
         assertThat(fromEarlierNode("O", ""))
-                .isEqualTo(new Repair.Import(ID, Optional.of(unnamed), Optional.empty(), true, ""));
+                .isEqualTo(
+                        new Repair.Import(ID, Optional.of(unnamed), Optional.empty(), true, "", 0));
     }
 
     private static Repair fromEarlierNode(String code, String digest) {

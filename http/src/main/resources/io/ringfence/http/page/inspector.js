@@ -129,6 +129,7 @@ function showEntity(e) {
   byId("entity-title").replaceChildren(el("bdi", {}, e.entity),
     (e.exists ? " in " : " does not exist in ") + nameOf(e.partition));
   table("entity-parts", ["Part", "Time", "Value"], [{ rows: [row([header(state), none(), cell(e.state)]),
+    ...(e.sequence ? [row([header("Sequence number"), none(), el("td", {}, String(e.sequence))])] : []),
     ...e.timers.map(timer), ...rest(e.moreTimers, "timers"),
     ...e.messages.map(message), ...rest(e.moreMessages, "messages")] }]);
   const { kind, key } = view.query;

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
 
 /**
  * Reads a page of one kind from each partition, and merges them. Thread-safe.
@@ -34,6 +34,7 @@ public record MergedPages(
 
     /**
      * Retries what waiting can mend. The outcome has no entry, because each partition has its own.
+     * Only the last page is empty.
      */
     public CompletionStage<Outcome<Page>> read(
             String prefix, String after, int limit, Scan.Form form, Deadline deadline) {
@@ -44,7 +45,8 @@ public record MergedPages(
         }
         CompletableFuture<Outcome<Page>> result = new CompletableFuture<>();
         attempt(
-                count -> new Scan(kind, prefix, after, share(limit, count), count, form),
+                (from, count) -> new Scan(kind, prefix, from, share(limit, count), count, form),
+                after,
                 limit,
                 deadline,
                 result);
@@ -58,13 +60,15 @@ public record MergedPages(
     }
 
     private void attempt(
-            IntFunction<Scan> scan,
+            BiFunction<String, Integer, Scan> scan,
+            String after,
             int limit,
             Deadline deadline,
             CompletableFuture<Outcome<Page>> result) {
         partitions
                 .partitions(deadline.left())
-                .thenCompose(all -> partitions.queryAll(scan.apply(all.size()), deadline.left()))
+                .thenCompose(
+                        all -> partitions.queryAll(scan.apply(after, all.size()), deadline.left()))
                 .thenApply(outcomes -> merged(outcomes, limit))
                 .exceptionally(MergedPages::failed)
                 .thenAccept(
@@ -72,7 +76,15 @@ public record MergedPages(
                             if (isTemporary(outcome)
                                     && deadline.left().compareTo(RETRY_PAUSE.multipliedBy(2)) > 0) {
                                 Callbacks.after(RETRY_PAUSE)
-                                        .thenRun(() -> attempt(scan, limit, deadline, result));
+                                        .thenRun(
+                                                () ->
+                                                        attempt(
+                                                                scan, after, limit, deadline,
+                                                                result));
+                            } else if (outcome instanceof Outcome.Done<Page> done
+                                    && done.result().more()
+                                    && done.result().items().isEmpty()) {
+                                attempt(scan, done.result().lastKey(), limit, deadline, result);
                             } else {
                                 result.complete(outcome);
                             }
@@ -112,8 +124,11 @@ public record MergedPages(
         }
         items.sort(Comparator.comparing(Page.Item::key));
         int size = Math.min(limit, items.size());
-        while (end != null && items.get(size - 1).key().compareTo(end) > 0) size--;
-        Page page = new Page(items.subList(0, size), end != null || size < items.size());
+        while (end != null && size > 0 && items.get(size - 1).key().compareTo(end) > 0) size--;
+        Page page =
+                size == 0 && end != null
+                        ? new Page(List.of(), true, end)
+                        : new Page(items.subList(0, size), end != null || size < items.size());
         return new Outcome.Done<>(page, EntryId.ZERO);
     }
 }

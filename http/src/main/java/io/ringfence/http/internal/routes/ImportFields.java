@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 final class ImportFields {
     private static final String FORM = "{\"key\":\"17\",\"state\":{...}}";
     private static final Pattern REVISION = Pattern.compile("[1-9][0-9]{0,8}");
+    private static final Pattern SEQUENCE = Pattern.compile("0|[1-9][0-9]{0,17}");
     private static final String TIME = "\"2027-01-31T12:00:00Z\"";
 
     /**
@@ -43,6 +44,7 @@ final class ImportFields {
     private Optional<SortedMap<String, Long>> timers = Optional.empty();
     private int revision;
     private String digest = "";
+    private long sequence;
     private boolean asStored;
 
     ImportFields(Options options) {
@@ -57,6 +59,7 @@ final class ImportFields {
             case "state" -> state = Optional.of(ImportLines.source(json));
             case "revision" -> revision = revision(json.getText());
             case "digest" -> digest = digest(json.getText());
+            case "sequence" -> sequence = sequence(json.getText());
             case "timers" -> timers = Optional.of(timers(json));
             case "asStored" -> asStored = flag(json);
             case "unreadable" ->
@@ -77,7 +80,8 @@ final class ImportFields {
         Optional<GivenState> given = state.map(json -> new GivenState(json, revision, !asStored));
         given.ifPresent(one -> options.kind().states().check(id, one));
         boolean guarded = options.replaces() && !options.forces();
-        return new Repair.Import(id, given, timers, options.replaces(), guarded ? digest : "");
+        return new Repair.Import(
+                id, given, timers, options.replaces(), guarded ? digest : "", sequence);
     }
 
     /** Databases export an id as a number. */
@@ -91,6 +95,12 @@ final class ImportFields {
     static int revision(String text) {
         if (REVISION.matcher(text).matches()) return Integer.parseInt(text);
         throw new IllegalArgumentException("its revision is not a whole number from 1 on");
+    }
+
+    private static long sequence(String text) {
+        if (SEQUENCE.matcher(text).matches()) return Long.parseLong(text);
+        throw new IllegalArgumentException(
+                "its sequence is not a whole number from 0 on, with at most 18 digits");
     }
 
     private static String digest(String text) {

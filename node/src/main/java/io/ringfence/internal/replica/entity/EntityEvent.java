@@ -4,10 +4,10 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.EventCount;
 import io.ringfence.internal.replica.entity.store.SideChanges;
 import io.ringfence.internal.replica.entity.store.Splice;
 import io.ringfence.protocol.internal.log.Content;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,9 +19,26 @@ import java.util.Optional;
  * @param event the JSON of the user's event; empty if the decision has none, or if it is not logged
  * @param value a {@link StoredEntity}, or a {@link Splice} that results in one. That of a deletion
  *     is only for watches, and is the state after the decision's events, if it has any
+ * @param sequence the number of the user's event among those of its entity, from 1 on; 0 without
+ *     such an event, and before data format 6. A deletion that leaves the count always has it
+ * @param leavesCount whether this deletion leaves a value with only the count
  */
-public record EntityEvent(String id, byte[] event, Write write, byte[] value, SideChanges side) {
+public record EntityEvent(
+        String id,
+        byte[] event,
+        Write write,
+        byte[] value,
+        SideChanges side,
+        long sequence,
+        boolean leavesCount) {
     private static final int PARTS_MIN = 4;
+
+    /** In place of the code of {@link Write#DELETE}. */
+    private static final byte LEAVES_COUNT = 'd';
+
+    public EntityEvent(String id, byte[] event, Write write, byte[] value, SideChanges side) {
+        this(id, event, write, value, side, 0, false);
+    }
 
     public EntityEvent(String id, byte[] event, Write write, byte[] value) {
         this(id, event, write, value, SideChanges.NONE);
@@ -54,7 +71,9 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
         }
 
         private static Write of(byte[] code) {
-            for (Write each : ALL) if (Arrays.equals(each.code, code)) return each;
+            byte first = code.length == 0 ? 0 : code[0];
+            for (Write each : ALL) if (each.code[0] == first) return each;
+            if (first == LEAVES_COUNT) return DELETE;
             throw new IllegalArgumentException("the bytes are not an event of an entity");
         }
     }
@@ -65,8 +84,8 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
                 public byte[] encode(EntityEvent e) {
                     byte[] id = Frames.bytes(e.id);
                     return e.side.isEmpty()
-                            ? Frames.join(e.write.code, id, e.event, e.value)
-                            : Frames.join(e.write.code, id, e.event, e.value, e.side.encode());
+                            ? Frames.join(e.code(), id, e.event, e.value)
+                            : Frames.join(e.code(), id, e.event, e.value, e.side.encode());
                 }
 
                 @Override
@@ -80,9 +99,17 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
                             parts.get(3),
                             parts.size() == PARTS_MIN
                                     ? SideChanges.NONE
-                                    : SideChanges.decode(id, parts.get(PARTS_MIN)));
+                                    : SideChanges.decode(id, parts.get(PARTS_MIN)),
+                            EventCount.of(parts.get(0)),
+                            parts.get(0)[0] == LEAVES_COUNT);
                 }
             };
+
+    /** The code of the write, followed by the sequence number. */
+    private byte[] code() {
+        if (sequence == 0) return write.code;
+        return EventCount.after(leavesCount ? LEAVES_COUNT : write.code[0], sequence);
+    }
 
     /** The id of the entity that made a decision. Without events, only an explained one has it. */
     public static Optional<String> deciderOf(Content.Decided decided) {
@@ -103,6 +130,7 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
 
     EntityMap applyTo(EntityMap entities) {
         if (write.isSplice()) return entities.spliced(id, new Splice(value), side);
+        if (leavesCount) return entities.with(id, StoredEntity.left(sequence), side);
         return write == Write.NONE
                 ? entities
                 : entities.with(id, write == Write.DELETE ? null : value, side);
@@ -113,14 +141,27 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
         return write.isSplice() ? new Splice(value).valueBytes() : value.length;
     }
 
-    /** For a deletion, which does not need the state. */
-    EntityEvent withoutValue() {
-        return new EntityEvent(id, event, write, Frames.NONE, side);
+    /** What the count of events takes of {@link #valueBytes}. */
+    int countBytes() {
+        return EventCount.bytesIn(write.isSplice() ? new Splice(value).timers() : value);
+    }
+
+    /** Whether the entity has neither a state nor a timer afterwards. */
+    boolean removes() {
+        if (write != Write.TIMERS) return write == Write.DELETE || value.length == 0;
+        return value.length == 0 || EventCount.isAllOf(value);
+    }
+
+    /** A deletion does not need the state. */
+    EntityEvent withoutFinalState() {
+        if (write != Write.DELETE) return this;
+        return new EntityEvent(id, event, write, Frames.NONE, side, sequence, leavesCount);
     }
 
     /** What an outbox needs. */
     EntityEvent bare() {
-        return new EntityEvent(id, event, write == Write.SPLICE ? Write.PUT : write, Frames.NONE);
+        Write whole = write == Write.SPLICE ? Write.PUT : write;
+        return new EntityEvent(id, event, whole, Frames.NONE, SideChanges.NONE, sequence, false);
     }
 
     public boolean hasEvent() {

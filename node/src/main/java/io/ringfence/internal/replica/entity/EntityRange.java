@@ -12,9 +12,13 @@ import java.util.Map;
 /**
  * Consecutive entities of one kind in one partition, in the order of {@link String#compareTo}.
  *
- * @param more whether later entities with the prefix exist. The range is then not empty
+ * @param more whether later entities with the prefix may exist. The range may be empty even so
+ * @param lastKey the next range starts after this key
  */
-public record EntityRange(List<Item> items, boolean more) {
+public record EntityRange(List<Item> items, boolean more, String lastKey) {
+    /** A range ends after it has passed this many keys without an item. */
+    static final int SKIPPED_MAX = 65_536;
+
     /** An entity's key, and what is stored of it. */
     public record Item(String key, StoredEntity stored) {
         /** Its {@link RevisedJson}. */
@@ -24,8 +28,8 @@ public record EntityRange(List<Item> items, boolean more) {
     }
 
     /**
-     * Leaves out the entities that have only timers. Blocks, and bypasses the caches. Throws {@code
-     * StateUnavailable} if a read fails.
+     * Leaves out the entities that have only timers, and what deletions have left. Blocks, and
+     * bypasses the caches. Throws {@code StateUnavailable} if a read fails.
      *
      * @param after the range starts after this key; empty for the first range
      * @param bytesMax the last entity may exceed it
@@ -46,17 +50,23 @@ public record EntityRange(List<Item> items, boolean more) {
         Iterator<Map.Entry<String, byte[]>> rest = entities.from(kind + '/' + first);
         List<Item> items = new ArrayList<>();
         long bytes = 0;
+        int skipped = 0;
+        String last = kind + '/' + after;
         while (rest.hasNext()) {
             Map.Entry<String, byte[]> next = rest.next();
             if (!next.getKey().startsWith(start)) break;
             StoredEntity stored = StoredEntity.of(next.getValue());
-            if (stored.state().length == 0 && !exports) continue;
-            if (items.size() >= scan.limit() || bytes >= bytesMax) {
-                return new EntityRange(items, true);
+            boolean shown = exports ? stored.exists() : stored.state().length > 0;
+            if (shown
+                    ? items.size() >= scan.limit() || bytes >= bytesMax
+                    : ++skipped > SKIPPED_MAX) {
+                return new EntityRange(items, true, EntityIds.key(last));
             }
+            last = next.getKey();
+            if (!shown) continue;
             items.add(new Item(EntityIds.key(next.getKey()), stored));
             bytes += next.getKey().length() + next.getValue().length;
         }
-        return new EntityRange(items, false);
+        return new EntityRange(items, false, EntityIds.key(last));
     }
 }

@@ -40,12 +40,14 @@ final class EntityWrite {
 
     private Effects inHeap = Effects.NONE;
     private boolean firesEarliest;
+    private long sequence;
 
     EntityWrite(EntityMap entities, String id) {
         this.entities = entities;
         this.id = id;
         this.found = entities.find(id);
         this.stored = StoredEntity.of(entities, id, found);
+        this.sequence = stored.sequence();
     }
 
     /** The event that moves a stored timer to that later one. It needs none of the user's code. */
@@ -107,6 +109,31 @@ final class EntityWrite {
         added.add(new ScheduledTimer(key, atMillis));
     }
 
+    /** Whether the data format lets an entity count its events. */
+    boolean counts() {
+        return entities.demand().isActive();
+    }
+
+    /** Call it for each event of the user. */
+    void countEvent() {
+        if (counts()) sequence++;
+    }
+
+    /** For an import or an erasure. */
+    void setCount(long count) {
+        sequence = count;
+    }
+
+    boolean changesCount() {
+        return sequence != stored.sequence();
+    }
+
+    /** The event that was counted last, if it is not the last of the decision. */
+    EntityEvent earlier(byte[] event) {
+        return new EntityEvent(
+                id, event, Write.NONE, Frames.NONE, SideChanges.NONE, sequence, false);
+    }
+
     boolean changesTimers() {
         return !added.isEmpty() || (timers != null && !timers.equals(stored.timers()));
     }
@@ -127,33 +154,46 @@ final class EntityWrite {
      */
     EntityEvent event(byte[] event, Write write, byte[] state, int[] copies) {
         SortedMap<String, Long> all = timers == null ? stored.timers() : timers;
+        long number = event.length > 0 ? sequence : 0;
+        if (write == Write.DELETE) return deletion(event, number, state);
         Splice splice = splice(write, state, copies, all);
         if (splice != null) {
             Write spliced = write == Write.PUT ? Write.SPLICE : Write.SPLICE_TIMERS;
-            return new EntityEvent(id, event, spliced, splice.bytes(), side(splice.valueBytes()));
+            SideChanges side = side(splice.valueBytes(), false);
+            return new EntityEvent(id, event, spliced, splice.bytes(), side, number, false);
         }
-        byte[] value = new StoredEntity(state, all).value();
+        StoredEntity after = new StoredEntity(state, all, sequence);
+        byte[] value = after.value();
         return new EntityEvent(
-                id, event, write, value, side(write == Write.DELETE ? 0 : value.length));
+                id, event, write, value, side(value.length, !after.exists()), number, false);
+    }
+
+    /** Consumers drop repeats by the count, so it stays if the kind's events have a stream. */
+    private EntityEvent deletion(byte[] event, long number, byte[] state) {
+        byte[] value = state.length == 0 ? Frames.NONE : Frames.join(state);
+        boolean leaves = sequence > 0 && entities.demand().events().contains(EntityIds.kind(id));
+        SideChanges side = side(leaves ? StoredEntity.left(sequence).length : 0, true);
+        return new EntityEvent(
+                id, event, Write.DELETE, value, side, leaves ? sequence : number, leaves);
     }
 
     /** Null if the whole value is logged. */
     private Splice splice(Write write, byte[] state, int[] copies, SortedMap<String, Long> all) {
-        if (state.length < SPLICED_BYTES_MIN || write == Write.DELETE) return null;
+        if (state.length < SPLICED_BYTES_MIN) return null;
         // A history stores each state, and reads it after the segments have changed.
         if (entities.demand().histories().contains(EntityIds.kind(id))) return null;
         int[] kept = write == Write.TIMERS ? new int[] {0, 0, state.length} : copies;
         if (kept.length == 0) return null;
-        byte[] onlyTimers = new StoredEntity(Frames.NONE, all).value();
-        return entities.splice(id, found, stored.state(), state, kept, onlyTimers);
+        byte[] rest = new StoredEntity(Frames.NONE, all, sequence).value();
+        return entities.splice(id, found, stored.state(), state, kept, rest);
     }
 
-    private SideChanges side(int valueBytes) {
+    private SideChanges side(int valueBytes, boolean removes) {
         int storedBytes = EntityMap.encodedBytes(id, found.valueBytes());
         int leftBytes = EntityMap.encodedBytes(id, valueBytes);
         int freedBytes =
-                leftBytes == 0 || storedBytes - leftBytes >= FREED_BYTES_MIN
-                        ? storedBytes - leftBytes
+                removes || storedBytes - leftBytes >= FREED_BYTES_MIN
+                        ? Math.max(0, storedBytes - leftBytes)
                         : 0;
         SideChanges side = new SideChanges(freedBytes, firesEarliest, removed, added);
         return side.isEmpty() ? SideChanges.NONE : side;

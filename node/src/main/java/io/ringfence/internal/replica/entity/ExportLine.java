@@ -65,10 +65,12 @@ public record ExportLine(Kind<?, ?, ?, ?> kind, EntityRange.Item entity) {
     }
 
     private String start(int revision, String converted, SortedMap<String, Long> timers) {
+        long sequence = entity.stored().sequence();
         return "{\"key\":"
                 + quoted(entity.key())
                 + ",\"revision\":"
                 + revision
+                + (sequence == 0 ? "" : ",\"sequence\":" + sequence)
                 + ",\"digest\":\""
                 + LineDigest.of(entity.stored(), converted, timers).text()
                 + "\",\"timers\":"

@@ -24,9 +24,7 @@ record LargeDecisions(Codec<?, ?> codec, SizeLimits limits, MachineHooks.LargeEn
             return checked(before, decided, "the decision", decided.sizeBytes(), 0);
         }
         EntityEvent last = last(decided);
-        if (last.write() == EntityEvent.Write.DELETE || last.valueBytes() == 0) {
-            return deletion(before, decided, last);
-        }
+        if (last.removes()) return deletion(before, decided, last);
         int bytes = bytes(last);
         if (bytes > limits.entityBytes() && grows((EntityMap) before, last)) {
             return EncodedDecision.refused(tooLarge(last), before);
@@ -42,13 +40,14 @@ record LargeDecisions(Codec<?, ?> codec, SizeLimits limits, MachineHooks.LargeEn
         return (EntityEvent) decided.decoded().get(decided.decoded().size() - 1);
     }
 
+    /** The count of events is left out, so that it never makes an entity too large. */
     private static int bytes(EntityEvent last) {
-        return last.valueBytes() - FRAME_BYTES;
+        return last.valueBytes() - last.countBytes() - FRAME_BYTES;
     }
 
     /** An entity that a higher limit has allowed may stay as large as it is. */
     private static boolean grows(EntityMap before, EntityEvent last) {
-        return last.valueBytes() > before.valueBytes(last.id());
+        return last.valueBytes() - last.countBytes() > before.find(last.id()).bytesWithoutCount();
     }
 
     private <S> EncodedDecision<S> entry(S before, EncodedDecision<S> decided) {
@@ -90,7 +89,7 @@ record LargeDecisions(Codec<?, ?> codec, SizeLimits limits, MachineHooks.LargeEn
     /** Only watches get the state between the last event and the deletion. */
     private static <S> EncodedDecision<S> withoutFinalState(
             EncodedDecision<S> d, EntityEvent last) {
-        EntityEvent shorter = last.withoutValue();
+        EntityEvent shorter = last.withoutFinalState();
         List<Payload> events = new ArrayList<>(d.events());
         List<Object> decoded = new ArrayList<>(d.decoded());
         events.set(events.size() - 1, Payload.wrap(EntityEvent.CODEC.encode(shorter)));

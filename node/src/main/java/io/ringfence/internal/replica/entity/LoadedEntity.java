@@ -158,7 +158,8 @@ final class LoadedEntity<S, C, E, R> implements AutoCloseable {
         byte[] last = Frames.NONE;
         S after = state;
         for (E own : decision.events()) {
-            if (last.length > 0) events.add(new EntityEvent(id, last, Write.NONE, Frames.NONE));
+            if (last.length > 0) events.add(write.earlier(last));
+            write.countEvent();
             Kind.Written<E> event = kind.writeEvent(own);
             after = requireNonNull(kind.entity().apply(after, event.read()), "apply returned null");
             if (logged) last = event.json();

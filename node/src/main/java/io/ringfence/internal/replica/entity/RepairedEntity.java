@@ -27,7 +27,10 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
             return store(Optional.of(kind.states().stored(entity.id(), c.state())));
         }
         if (repair instanceof Repair.Erase) {
-            return stored().exists() ? delete() : Decision.reply(Repaired.UNCHANGED);
+            entity.setCount(0);
+            return stored().exists() || entity.changesCount()
+                    ? delete()
+                    : Decision.reply(Repaired.UNCHANGED);
         }
         require(((Repair.Delete) repair).digest());
         return delete();
@@ -52,12 +55,25 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
                 line.timers()
                         .filter(given -> digest.filter(d -> d.isOfLineWith(given)).isEmpty())
                         .filter(given -> !given.equals(stored().timers()));
-        if (state.isEmpty() && timers.isEmpty()) return Decision.reply(Repaired.UNCHANGED);
+        raiseCount(line.sequence());
+        if (state.isEmpty() && timers.isEmpty() && !entity.changesCount()) {
+            return Decision.reply(Repaired.UNCHANGED);
+        }
         if (digest.isPresent() && isStale(digest.get(), state, timers.isPresent())) {
             return Decision.reply(Repaired.STALE);
         }
         timers.ifPresent(this::replaceTimers);
         return store(state);
+    }
+
+    private void raiseCount(long sequence) {
+        if (sequence <= stored().sequence()) return;
+        if (!entity.counts()) {
+            throw new IllegalArgumentException(
+                    "the field sequence needs data format 6: ringfence status says what is"
+                            + " missing");
+        }
+        entity.setCount(sequence);
     }
 
     /** Compares the values, because an idle entity has the JSON of the release that wrote it. */
@@ -113,7 +129,10 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
     private Decision<EntityEvent, EntityReply> store(Optional<RevisedJson> given) {
         byte[] state = given.map(this::written).orElse(stored().state());
         boolean same = Arrays.equals(state, stored().state());
-        if (same && !entity.changesTimers() && entity.effects().isEmpty()) {
+        if (same
+                && !entity.changesTimers()
+                && !entity.changesCount()
+                && entity.effects().isEmpty()) {
             return Decision.reply(Repaired.UNCHANGED);
         }
         EntityEvent event = entity.event(Frames.NONE, same ? Write.TIMERS : Write.PUT, state);
@@ -130,8 +149,8 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
     private Decision<EntityEvent, EntityReply> delete() {
         entity.cancelAll();
         Write write = stored().state().length > 0 ? Write.DELETE : Write.TIMERS;
-        return entity.effects()
-                .persist(entity.event(Frames.NONE, write, Frames.NONE), Repaired.CHANGED);
+        Repaired reply = stored().exists() ? Repaired.CHANGED : Repaired.UNCHANGED;
+        return entity.effects().persist(entity.event(Frames.NONE, write, Frames.NONE), reply);
     }
 
     private StoredEntity stored() {

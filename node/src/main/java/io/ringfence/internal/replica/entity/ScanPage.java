@@ -41,7 +41,11 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
             if (bytes > bytesMax && !items.isEmpty()) return new Page(items, true);
             items.add(new Page.Item(stored.key(), value));
         }
-        return new Page(items, range.more());
+        // A key after the last item needs room in the reply.
+        boolean fits = bytes + ITEM_BYTES + Frames.bytes(range.lastKey()).length <= replyBytesMax;
+        return fits || items.isEmpty()
+                ? new Page(items, range.more(), range.lastKey())
+                : new Page(items, range.more());
     }
 
     private byte[] value(EntityRange.Item stored, PendingEffects effects, int room) {

@@ -3,6 +3,7 @@ package io.ringfence.internal.replica.entity;
 import io.ringfence.entity.internal.RevisedJson;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.EventCount;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,8 +21,10 @@ import java.util.TreeMap;
  * @param state its {@link RevisedJson}; empty before the first event
  * @param timers the names of its waiting timers, each with its time or {@link #IN_HEAP}, so that
  *     they can be cancelled without a further read
+ * @param sequence how many events it has had since data format 6. A deletion may leave it (ADR
+ *     0092)
  */
-public record StoredEntity(byte[] state, SortedMap<String, Long> timers) {
+public record StoredEntity(byte[] state, SortedMap<String, Long> timers, long sequence) {
     /**
      * In place of the time of a timer from before data format 5, which is not stored with the
      * entities.
@@ -36,19 +39,25 @@ public record StoredEntity(byte[] state, SortedMap<String, Long> timers) {
     private static final StoredEntity ABSENT =
             new StoredEntity(Frames.NONE, Collections.emptySortedMap());
 
+    public StoredEntity(byte[] state, SortedMap<String, Long> timers) {
+        this(state, timers, 0);
+    }
+
     /** Decodes a value of the map, which is null or empty if the entity does not exist. */
     public static StoredEntity of(byte[] value) {
         if (value == null || value.length == 0) return ABSENT;
         List<byte[]> parts = Frames.split(value, 1);
-        SortedMap<String, Long> timers = parts.size() == 1 ? ABSENT.timers : new TreeMap<>();
-        for (int i = 1; i < parts.size(); i++) {
+        boolean counts = parts.size() > 1 && EventCount.isPart(parts.get(1));
+        int first = counts ? 2 : 1;
+        SortedMap<String, Long> timers = parts.size() == first ? ABSENT.timers : new TreeMap<>();
+        for (int i = first; i < parts.size(); i++) {
             byte[] part = parts.get(i);
             boolean timed = part.length > 0 && part[0] == TIMED;
             timers.put(
                     Frames.text(timed ? Arrays.copyOfRange(part, TIME_BYTES, part.length) : part),
                     timed ? ByteBuffer.wrap(part).getLong(1) : IN_HEAP);
         }
-        return new StoredEntity(parts.get(0), timers);
+        return new StoredEntity(parts.get(0), timers, counts ? EventCount.of(parts.get(1)) : 0);
     }
 
     /** The entity with that id. Its state may be shared, so do not change the array. */
@@ -58,7 +67,13 @@ public record StoredEntity(byte[] state, SortedMap<String, Long> timers) {
 
     static StoredEntity of(EntityMap entities, String id, EntityMap.Found found) {
         if (found.splice() == null) return of(found.value());
-        return new StoredEntity(entities.state(id, found.splice()), timersOf(found));
+        StoredEntity rest = of(found.splice().timers());
+        return new StoredEntity(entities.state(id, found.splice()), rest.timers, rest.sequence);
+    }
+
+    /** The value with only that count. */
+    static byte[] left(long sequence) {
+        return new StoredEntity(Frames.NONE, ABSENT.timers, sequence).value();
     }
 
     /** Folds no splice. */
@@ -80,16 +95,18 @@ public record StoredEntity(byte[] state, SortedMap<String, Long> timers) {
         }
     }
 
-    boolean exists() {
+    /** What a deletion has left is no entity. */
+    public boolean exists() {
         return state.length > 0 || !timers.isEmpty();
     }
 
     /** Empty if there is nothing to store. */
     byte[] value() {
-        if (state.length == 0 && timers.isEmpty()) return Frames.NONE;
-        byte[][] parts = new byte[1 + timers.size()][];
+        if (!exists() && sequence == 0) return Frames.NONE;
+        int next = sequence == 0 ? 1 : 2;
+        byte[][] parts = new byte[next + timers.size()][];
         parts[0] = state;
-        int next = 1;
+        if (sequence > 0) parts[1] = EventCount.part(sequence);
         for (Map.Entry<String, Long> timer : timers.entrySet()) {
             byte[] name = Frames.bytes(timer.getKey());
             parts[next++] =

@@ -10,6 +10,7 @@ import io.ringfence.internal.replica.context.PublishedState;
 import io.ringfence.internal.replica.entity.StoredEntity;
 import io.ringfence.internal.replica.entity.levels.SegmentLayout;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.EventCount;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.Envelope;
@@ -53,7 +54,9 @@ record EntityListings(
         return rest.hasNext() ? result.put("next", Listing.cursor(rest.next().getKey())) : result;
     }
 
+    /** Null for what a deletion has left. */
     private Page.Item item(String id, byte[] stored) {
+        if (EventCount.isAllOf(stored)) return null;
         return new Page.Item(named(id).set("value", state(id, stored)), List.of(), 0);
     }
 
@@ -73,7 +76,7 @@ record EntityListings(
     /** The state of the entity that a path leads into, or why it cannot be read. */
     Object stateAt(Listing listing) {
         String id = listing.entityOfPath();
-        byte[] stored = map().get(id);
+        byte[] stored = existing(id);
         if (stored == null) throw listing.missing();
         try {
             return decode(id, StoredEntity.of(stored).state());
@@ -82,16 +85,23 @@ record EntityListings(
         }
     }
 
+    /** Null if the entity does not exist. */
+    private byte[] existing(String id) {
+        byte[] stored = map().get(id);
+        return stored == null || EventCount.isAllOf(stored) ? null : stored;
+    }
+
     private Object decode(String id, byte[] state) {
         return entities().machine().kinds().ofId(id).state(id, state);
     }
 
     /** The entity's state and timers. The items are its entries, the newest first. */
     ObjectNode entity(String id, Page page) {
-        byte[] stored = map().get(id);
+        byte[] stored = existing(id);
         ObjectNode result =
                 named(id).put("exists", stored != null).put("at", applied.at().toString());
         result.put("digest", stored == null ? null : StoredEntity.of(stored).digest());
+        result.put("sequence", StoredEntity.of(stored).sequence());
         result.put("entriesSince", EntryJson.time(sinceMillis()));
         result.set("state", state(id, stored));
         ObjectNode timers = page.beside().of(timersOf(id, StoredEntity.of(stored)), json::of);

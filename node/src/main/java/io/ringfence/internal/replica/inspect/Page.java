@@ -63,6 +63,7 @@ public record Page(String search, OptionalLong from, int limit, int partitions) 
     }
 
     /**
+     * @param show returns null for what is scanned, but is no item
      * @param next gives the start of the next page from the number of scanned items
      */
     <T> ObjectNode of(Iterator<T> rest, Function<T, Item> show, LongUnaryOperator next) {
@@ -83,6 +84,7 @@ public record Page(String search, OptionalLong from, int limit, int partitions) 
                 && scannedChars < SCANNED_CHARS_MAX / shares) {
             Item item = show.apply(rest.next());
             long position = next.applyAsLong(scanned++);
+            if (item == null) continue;
             millis = item.millis();
             String json = item.json().toString();
             String text = words.isEmpty() ? "" : searchable(json, item);

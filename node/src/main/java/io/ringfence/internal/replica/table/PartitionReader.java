@@ -168,7 +168,7 @@ final class PartitionReader {
             int limit = Math.min(entriesMax, PAGE_KEYS);
             EntityRange range = EntityRange.read(now.entities(), kind, "", after, limit, bytesMax);
             filled = range.items();
-            String last = range.more() ? SqlText.key(filled.get(filled.size() - 1).key()) : null;
+            String last = range.more() ? SqlText.key(range.lastKey()) : null;
             refill = refill.afterPage(last, filled.size());
         }
         return Optional.of(

@@ -165,7 +165,7 @@ class CanaryWritesTest {
         String json = "{\"first\":\"Eve\",\"last\":\"Roe\"}";
         var state = Optional.of(new GivenState(json, 2, true));
 
-        assertThat(entity.submit(new Repair.Import(ID, state, Optional.empty(), true, "")))
+        assertThat(entity.submit(new Repair.Import(ID, state, Optional.empty(), true, "", 0)))
                 .isEqualTo(new Named("Eve Roe", entity.previous.empty().fax()));
         assertThat(entity.submit(replacing("{\"name\":\"Ann Lee\"}", 1)).fax()).isNull();
     }

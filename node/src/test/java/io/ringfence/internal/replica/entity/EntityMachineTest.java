@@ -11,20 +11,29 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.EntityQuery.Scan;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.EntityReply.Repaired;
+import io.ringfence.entity.internal.GivenState;
+import io.ringfence.entity.internal.Repair;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedDemand;
+import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.Sent;
+import io.ringfence.protocol.internal.effects.Subscription;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,6 +203,104 @@ class EntityMachineTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> decide("ab", notes.delete().schedule("t", LATER).reply(0)))
                 .withMessageContaining("cannot schedule");
+    }
+
+    private void feed(Subscription... declared) {
+        entities = entities.logging(false, FeedDemand.NONE.of(List.of(declared), Feed.NONE));
+    }
+
+    private List<Long> numbers(EncodedDecision<EntityMap> decided) {
+        return decided.events().stream()
+                .map(event -> EntityEvent.CODEC.decode(adapter.published(event).toByteArray()))
+                .map(EntityEvent::sequence)
+                .toList();
+    }
+
+    private long count(String key) {
+        return StoredEntity.of(entities.get("notes/" + key)).sequence();
+    }
+
+    private EntityReply imported(String key, boolean replaces, long sequence) {
+        var state = Optional.of(new GivenState("[]", 1, true));
+        var line =
+                new Repair.Import("notes/" + key, state, Optional.empty(), replaces, "", sequence);
+        return adapter.codec().decodeReply(submit(line).reply().toByteArray());
+    }
+
+    @Test
+    void anEntityCountsItsEventsFromDataFormat6On() {
+        assertThat(numbers(decide("a", Decision.persist("old", 0)))).containsExactly(0L);
+        feed();
+
+        assertThat(numbers(decide("a", Decision.persistAll(List.of("x", "y"), 0))))
+                .containsExactly(1L, 2L);
+        assertThat(numbers(decide("a", Decision.schedule("t", LATER).reply(0))))
+                .containsExactly(0L);
+        assertThat(entities.get("notes/a"))
+                .asString(StandardCharsets.ISO_8859_1)
+                .contains("]\2\376\2\12\377");
+        assertThat(numbers(decide("a", notes.delete().persist("z", 0)))).containsExactly(3L);
+        assertThat(entities.get("notes/a")).as("without a stream of its events").isNull();
+    }
+
+    @Test
+    void aDeletionLeavesTheCountForConsumersAndAnErasureRemovesIt() {
+        feed(Subscription.keeping("notes", 1));
+        decide("a", Decision.schedule("t", LATER).persistAll(List.of("x", "y"), 0));
+        decide("a", notes.delete().reply(0));
+
+        assertThat(StoredEntity.of(entities.get("notes/a")).exists()).isFalse();
+        assertThat(decide("a", notes.delete().reply(0)).events()).isEmpty();
+        decide("a", Decision.schedule("t", LATER).reply(0));
+        decide("a", notes.delete().reply(0));
+        assertThat(numbers(decide("a", notes.delete().persist("z", 0)))).containsExactly(3L);
+        assertThat(imported("a", false, 1)).isEqualTo(Repaired.CHANGED);
+        submit(new Repair.Delete("notes/a", ""));
+        assertThat(count("a")).isEqualTo(3);
+
+        submit(new Repair.Erase("notes/a"));
+        assertThat(entities.get("notes/a")).isNull();
+    }
+
+    @Test
+    void anImportRaisesACountAndNeverLowersIt() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> imported("a", false, 255))
+                .withMessageContaining("data format 6");
+        feed();
+
+        assertThat(imported("a", false, 254)).isEqualTo(Repaired.CHANGED);
+        assertThat(imported("a", false, 900)).isEqualTo(Repaired.UNCHANGED);
+        assertThat(imported("a", true, 7)).isEqualTo(Repaired.UNCHANGED);
+        EntityMap before = entities;
+        assertThat(imported("a", true, 256)).isEqualTo(Repaired.CHANGED);
+        assertThat(entities.growthBytes(before)).as("what a full disk rejects").isZero();
+        assertThat(numbers(decide("a", Decision.persist("x", 0)))).containsExactly(257L);
+        Scan scan = new Scan("notes", "", "", 10, 1, Scan.Form.EXPORT);
+        assertThat(Frames.text(page(scan).items().get(0).value())).contains(",\"sequence\":257,");
+    }
+
+    private EntityReply.Page page(Scan scan) {
+        var read =
+                new ScanPage(adapter.kinds().named("notes"), scan, 1 << 16, 1 << 16)
+                        .read(entities, PendingEffects.NONE);
+        return (EntityReply.Page) adapter.codec().decodeReply(adapter.codec().encodeReply(read));
+    }
+
+    @Test
+    void whatDeletionsHaveLeftIsInNoPageAndBoundsItsWork() {
+        for (int i = 0; i <= EntityRange.SKIPPED_MAX; i++) {
+            entities = entities.with("notes/a" + (100_000 + i), StoredEntity.left(1));
+        }
+        decide("b", Decision.persist("x", 0));
+
+        var first = page(new Scan("notes", "", "", 10, 1, Scan.Form.EXPORT));
+        var second = page(new Scan("notes", "", first.lastKey(), 10, 1, Scan.Form.KEYS));
+
+        assertThat(first.items()).isEmpty();
+        assertThat(first.more()).isTrue();
+        assertThat(second.items()).extracting(EntityReply.Page.Item::key).containsExactly("b");
+        assertThat(second.more()).isFalse();
     }
 
     @Test

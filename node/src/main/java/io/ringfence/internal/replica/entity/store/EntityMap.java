@@ -62,6 +62,10 @@ public final class EntityMap {
             if (splice != null) return splice.valueBytes();
             return value == null ? 0 : value.length;
         }
+
+        public int bytesWithoutCount() {
+            return valueBytes() - EventCount.bytesIn(splice == null ? value : splice.timers());
+        }
     }
 
     private record Logging(boolean splices, FeedDemand demand) {
@@ -390,19 +394,22 @@ public final class EntityMap {
 
     /**
      * How much larger the encoded state is than before one decision, which changes one entity. It
-     * reads what that decision has just read.
+     * reads what that decision has just read. The count of events is left out, so that it makes a
+     * full disk reject no decision.
      */
     public long growthBytes(EntityMap before) {
         if (count == before.count) return 0;
         String id = tally.id();
-        return (long) encodedBytes(id, valueBytes(id)) - encodedBytes(id, before.valueBytes(id));
+        return (long) encodedBytes(id, find(id).bytesWithoutCount())
+                - encodedBytes(id, before.find(id).bytesWithoutCount());
     }
 
     /**
      * Whether the decision after that value was a deletion, even of an entity that did not exist.
      */
     public boolean hasDeleted(EntityMap before) {
-        return count != before.count && valueBytes(tally.id()) == 0;
+        // What a deletion leaves has the length of an empty state, besides the count.
+        return count != before.count && find(tally.id()).bytesWithoutCount() <= 1;
     }
 
     public static int encodedBytes(String id, int valueBytes) {

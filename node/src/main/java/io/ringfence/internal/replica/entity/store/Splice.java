@@ -153,7 +153,9 @@ public final class Splice {
         return bytes.getInt(STATE_BYTES);
     }
 
-    /** The value that the entity would have with its timers, and with an empty state. */
+    /**
+     * The value that the entity would have with its count and its timers, and with an empty state.
+     */
     public byte[] timers() {
         int end = bytes.capacity();
         return Arrays.copyOfRange(bytes.array(), end - bytes.getInt(TIMERS_BYTES), end);
