@@ -212,10 +212,11 @@ final class LocalReplicas<C, R> {
                                 () -> activated);
         held[p] = as;
         running.put(p, replica);
-        forwarders.get(p).to(replica.actor());
         CourierTask courier =
                 new CourierTask(p, replica, to -> router.partition(to).requester(), gate, view);
         tasks.started(replica, replica.runWhileLeading("messages", courier));
+        // The handlers have declared their subscriptions before a request reaches the replica.
+        forwarders.get(p).to(replica.actor());
     }
 
     private Set<ReplicaId> peers(int p) {

@@ -14,12 +14,16 @@ import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.outbox.internal.EntityHandler;
+import io.ringfence.outbox.internal.EntityHandler.Source;
 import io.ringfence.outbox.internal.SqlTarget;
+import io.ringfence.protocol.internal.effects.Subscription;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Turns the handler of an entity's events into an outbox of the events that the group stores. */
@@ -32,19 +36,49 @@ public final class EntityOutboxes {
     public static <E> Outbox<EntityEvent, Object> of(
             EntityOutbox<E> outbox, EntityMachine machine) {
         EntityHandler<E> given = Internals.of(outbox);
-        Selection<E> events = Selection.of(given.type(), machine.kinds());
+        Selection<E> events = Selection.of(given.type(), given.source(), machine.kinds());
         if (events.publishers().isEmpty()) {
             throw new IllegalArgumentException(
                     ("the outbox %s takes %s, which is not an event of the kinds %s: name the class"
                                     + " of an event, or its sealed parent")
                             .formatted(outbox.name(), given.type().getName(), machine.kinds()));
         }
-        if (given instanceof EntityHandler.Writing<E> sql) {
+        if (given.action() instanceof EntityHandler.Writing<E> sql) {
             return Outbox.jdbcBatches(
                     outbox.name(), sql.target(), new Writes<>(events, sql.handler()));
         }
-        EntityHandler.Calling<E> calling = (EntityHandler.Calling<E>) given;
+        if (given.action() instanceof EntityHandler.Batching<E> batching) {
+            return Outbox.batches(outbox.name(), new Batches<>(events, batching.handler()));
+        }
+        EntityHandler.Calling<E> calling = (EntityHandler.Calling<E>) given.action();
         return Outbox.each(outbox.name(), new Calls<>(events, calling.policy(), calling.handler()));
+    }
+
+    /** Present if the outbox is a result of {@link #of} that gets all events of its type. */
+    public static Optional<Subscription> subscription(Outbox<?, ?> outbox) {
+        return selection(outbox)
+                .filter(events -> events.source() != Source.PUBLISHED)
+                .map(
+                        events ->
+                                Subscription.toEvents(
+                                        outbox.name(),
+                                        events.publishers().stream().map(Kind::name).toList(),
+                                        events.source() == Source.FROM_OLDEST));
+    }
+
+    /** Whether the handler takes an event. The predicate throws if it cannot decode the event. */
+    static <E> Predicate<E> taking(Outbox<E, ?> outbox) {
+        Optional<Selection<?>> events = selection(outbox);
+        return stored -> events.isEmpty() || events.get().event((EntityEvent) stored).isPresent();
+    }
+
+    private static Optional<Selection<?>> selection(Outbox<?, ?> outbox) {
+        Object handler =
+                outbox instanceof Outbox.Each<?, ?> each
+                        ? each.handler()
+                        : ((Outbox.Batches<?, ?>) outbox).handler();
+        if (handler instanceof SqlTarget<?> target) handler = target.handler();
+        return handler instanceof Selecting own ? Optional.of(own.events()) : Optional.empty();
     }
 
     /**
@@ -63,14 +97,24 @@ public final class EntityOutboxes {
             return (Outbox<E, C>)
                     Outbox.batches(outbox.name(), target.with(writes.with(kinds.orElseThrow())));
         }
+        if (outbox instanceof Outbox.Batches<?, ?> batches
+                && batches.handler() instanceof Batches<?> own) {
+            return (Outbox<E, C>) Outbox.batches(outbox.name(), own.with(kinds.orElseThrow()));
+        }
         return outbox;
     }
 
+    private interface Selecting {
+        Selection<?> events();
+    }
+
     /** Finds the events of one type. It decodes only those of the kinds that have that type. */
-    private record Selection<E>(Class<E> type, Kinds kinds, List<Kind<?, ?, ?, ?>> publishers) {
-        static <E> Selection<E> of(Class<E> type, Kinds kinds) {
+    private record Selection<E>(
+            Class<E> type, Source source, Kinds kinds, List<Kind<?, ?, ?, ?>> publishers) {
+        static <E> Selection<E> of(Class<E> type, Source source, Kinds kinds) {
             return new Selection<>(
                     type,
+                    source,
                     kinds,
                     kinds.all().stream()
                             .filter(
@@ -79,6 +123,10 @@ public final class EntityOutboxes {
                                                     kind.types().classOf(ReleaseTypes.EVENTS),
                                                     type))
                             .toList());
+        }
+
+        Selection<E> with(Kinds others) {
+            return of(type, source, others);
         }
 
         private static boolean includes(Class<?> events, Class<?> type) {
@@ -111,7 +159,15 @@ public final class EntityOutboxes {
                                             p.time(),
                                             own,
                                             p.origin(),
-                                            p.metadata()));
+                                            p.metadata(),
+                                            EntityIds.key(p.event().id()),
+                                            p.event().sequence()));
+        }
+
+        List<Published<E>> published(List<Published<EntityEvent>> batch) {
+            List<Published<E>> own = new ArrayList<>(batch.size());
+            for (Published<EntityEvent> each : batch) published(each).ifPresent(own::add);
+            return own;
         }
     }
 
@@ -119,16 +175,16 @@ public final class EntityOutboxes {
             Selection<E> events,
             Optional<DeliveryPolicy<? super E>> given,
             EntityOutbox.Handler<E> handler)
-            implements Outbox.Handler<EntityEvent, Object> {
+            implements Outbox.Handler<EntityEvent, Object>, Selecting {
         Calls<E> with(Kinds kinds) {
-            return new Calls<>(Selection.of(events.type(), kinds), given, handler);
+            return new Calls<>(events.with(kinds), given, handler);
         }
 
         @Override
         public Optional<Object> handle(Published<EntityEvent> next) throws Exception {
             Optional<Published<E>> own = events.published(next);
             if (own.isEmpty()) return Optional.empty();
-            Optional<?> command = handler.handle(EntityIds.key(next.event().id()), own.get());
+            Optional<?> command = handler.handle(own.get().entityKey(), own.get());
             return Objects.requireNonNull(command, "the handler returned null")
                     .map(Object.class::cast);
         }
@@ -158,20 +214,29 @@ public final class EntityOutboxes {
         }
     }
 
-    private record Writes<E>(Selection<E> events, EntityOutbox.SqlHandler<E> handler)
-            implements Outbox.SqlBatchHandler<EntityEvent> {
+    private record Batches<E>(Selection<E> events, EntityOutbox.BatchHandler<E> handler)
+            implements Outbox.BatchHandler<EntityEvent>, Selecting {
+        Batches<E> with(Kinds kinds) {
+            return new Batches<>(events.with(kinds), handler);
+        }
+
+        @Override
+        public void handle(String group, List<Published<EntityEvent>> batch) throws Exception {
+            List<Published<E>> own = events.published(batch);
+            if (!own.isEmpty()) handler.handle(own);
+        }
+    }
+
+    private record Writes<E>(Selection<E> events, Outbox.SqlBatchHandler<E> handler)
+            implements Outbox.SqlBatchHandler<EntityEvent>, Selecting {
         Writes<E> with(Kinds kinds) {
-            return new Writes<>(Selection.of(events.type(), kinds), handler);
+            return new Writes<>(events.with(kinds), handler);
         }
 
         @Override
         public void handle(Connection sql, List<Published<EntityEvent>> batch) throws SQLException {
-            for (Published<EntityEvent> each : batch) {
-                Optional<Published<E>> own = events.published(each);
-                if (own.isPresent()) {
-                    handler.handle(sql, EntityIds.key(each.event().id()), own.get());
-                }
-            }
+            List<Published<E>> own = events.published(batch);
+            if (!own.isEmpty()) handler.handle(sql, own);
         }
     }
 }

@@ -64,6 +64,7 @@ final class LocalOutboxes<C, R> {
                 EventSourcedMachine.require(shared.group(), machine, definition);
         GroupEffects effects = shared.effects();
         effects.addHandler(outbox.name());
+        EntityOutboxes.subscription(outbox).ifPresent(effects::declare);
         Registration running =
                 LeaderTaskRunner.start(
                         shared.group() + "-outbox-" + outbox.name(),
