@@ -2,6 +2,7 @@ package io.ringfence.outbox;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Streams;
 import java.util.Optional;
 
 /**
@@ -11,21 +12,26 @@ import java.util.Optional;
  * <p>A {@code StateTable} appears as {@code table.NAME}. Its {@code events} are the entries that it
  * lags behind the leader's log, and at least 1 unless it is known to be up to date.
  *
+ * <p>The retention of a kind appears as {@code kept.KIND}. Its {@code events} are the kept events,
+ * which wait for no delivery: see {@link #isRetention}.
+ *
  * <p>A later release may add fields, so the constructor is not API.
  *
  * @param events the number of events that are not acknowledged yet
- * @param bytes what these events count towards {@code ringfence.outbox.size}
+ * @param bytes the size of these events: on disk for entities and histories, and otherwise what
+ *     they count towards {@code ringfence.outbox.size}
  * @param oldest the entry of the next event to deliver; empty when the outbox is empty
  * @param ageMillis how long that event has waited
  * @param handled whether the node has a handler for the outbox. Without one, the events stay
  * @param failures the failed attempts since the last successful delivery
  * @param lastError why the last of these attempts failed; for {@code messages.held}, which keys
- *     wait, and why; for a table without failures, which rows are refused, and why
+ *     wait, and why; for a table without failures, which rows are refused, and why; for a
+ *     retention, or without a handler, what an operator can do
  * @param oldestPosition of the next event within its entry; empty when the outbox is empty, or the
  *     node runs an earlier build
  * @param stopped why delivery waits for {@code GroupHandle.acceptPosition}: {@code gap}, {@code
- *     foreign} or {@code restored}, and {@code lost} for the messages to a partition. {@code
- *     lastError} then has the details
+ *     foreign}, {@code restored} or {@code rewound}, and {@code lost} for the messages to a
+ *     partition. {@code lastError} then has the details
  * @param call the oldest call of the handler that is in flight
  * @param deadLetters the number of events that were given up. They count towards {@code bytes}, but
  *     not towards {@code events}
@@ -66,12 +72,19 @@ public record OutboxStatus(
                 : Optional.empty();
     }
 
+    /** Whether these are the kept events of a kind. They are no lag, so do not wait for them. */
+    public boolean isRetention() {
+        return name.startsWith(Streams.KEPT);
+    }
+
     /** Why the outbox is not being delivered, as a sentence; empty when it is. */
     public Optional<String> problem() {
         if (!handled) {
-            return Optional.of("the leader's node has no handler, so the events are kept");
+            return Optional.of(
+                    "the leader's node has no handler, so the events are kept"
+                            + lastError.map(advice -> ". " + advice).orElse(""));
         }
-        if (name.equals(Envelope.HELD)) return lastError;
+        if (name.equals(Envelope.HELD) || isRetention()) return lastError;
         String stop = table().isPresent() ? "it has stopped: " : "delivery has stopped: ";
         if (stopped.isPresent()) return lastError.map(error -> stop + error);
         String slow = "the call for %s has not returned for %s s";

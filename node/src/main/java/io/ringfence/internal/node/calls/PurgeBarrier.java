@@ -98,9 +98,10 @@ final class PurgeBarrier {
     }
 
     private boolean hasOld(PartitionStatus status, OutboxStatus outbox) {
-        return outbox.oldest()
-                .filter(at -> !at.index().isAfter(end(status.partition()).index()))
-                .isPresent();
+        return !outbox.isRetention()
+                && outbox.oldest()
+                        .filter(at -> !at.index().isAfter(end(status.partition()).index()))
+                        .isPresent();
     }
 
     /** Gives the outboxes a moment to deliver, and returns what they keep, as sentences. */

@@ -7,8 +7,11 @@ import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.OutboxQueue;
 import io.ringfence.protocol.internal.effects.PendingEffects;
+import io.ringfence.protocol.internal.effects.Streams;
 import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.effects.TimerWindow;
 import io.ringfence.protocol.internal.session.EffectsLimits;
@@ -63,6 +66,7 @@ public final class GroupEffects {
     private volatile Collection<GroupEffects> partitions = List.of();
     private volatile AtomicBoolean explained = new AtomicBoolean();
     private volatile List<Subscription> declared = List.of();
+    private volatile FeedBacklog.Source backlogs = FeedBacklog.Source.WITHOUT_FEED;
     private volatile long storedTimers;
     private volatile TimerWindow window = TimerWindow.NONE;
     private volatile boolean used;
@@ -142,10 +146,26 @@ public final class GroupEffects {
         if (now == applied) return;
         if (!now.isEmpty()) used = true;
         metrics.registerWaiting(now.outboxes().keySet(), handled);
+        Feed before = applied.feed();
+        if (now.feed().streamNames() != before.streamNames()) {
+            metrics.registerWaiting(now.feed().consumers().keySet(), handled);
+        }
         synchronized (this) {
             applied = now;
             notifyAll();
         }
+        if (now.feed() != before) backlogs.changed(at);
+    }
+
+    /** Only a partition of entities has a feed. */
+    public void measureFeedBy(FeedBacklog.Source source) {
+        backlogs = source;
+        if (!applied.feed().isEmpty()) source.changed(appliedIndex);
+    }
+
+    /** What waits in the feed for that consumer. Does not block. */
+    public FeedBacklog backlog(String consumer) {
+        return backlogs.of(applied.feed(), consumer);
     }
 
     /** The timers that are part of the applied state. Called by the replica's thread. */
@@ -302,7 +322,16 @@ public final class GroupEffects {
     /** An outbox of messages can stop at a gap while it is empty. */
     private SortedSet<String> names() {
         SortedSet<String> names = new TreeSet<>(handled);
-        names.addAll(applied.outboxes().keySet());
+        PendingEffects now = applied;
+        names.addAll(now.outboxes().keySet());
+        now.feed()
+                .consumers()
+                .forEach(
+                        (name, consumer) -> {
+                            if (!consumer.isPublishedOnly() || !now.feed().isDrained(consumer)) {
+                                names.add(name);
+                            }
+                        });
         failures.forEach((name, failure) -> failure.stopped().ifPresent(any -> names.add(name)));
         return names;
     }
@@ -332,20 +361,38 @@ public final class GroupEffects {
         if (outbox.equals(Envelope.ALL_RECEIVERS)) return allReceivers();
         Supplier<TableLag> table = tables.get(outbox);
         if (table != null) return status(outbox, table.get());
-        OutboxQueue queue = applied.outbox(outbox);
+        PendingEffects now = applied;
+        OutboxQueue queue = now.outbox(outbox);
+        FeedBacklog backlog = backlogs.of(now.feed(), outbox);
+        Optional<EventId> oldest =
+                Stream.concat(
+                                queue.oldest().map(OutboxEvent::id).stream(),
+                                backlog.oldest().stream())
+                        .min(Comparator.naturalOrder());
+        long queuedMillis = queue.oldest().map(OutboxEvent::stampMillis).orElse(Long.MAX_VALUE);
+        boolean served =
+                handled.contains(outbox)
+                        || Envelope.holdsCommands(outbox)
+                        || outbox.startsWith(Streams.KEPT);
         Optional<Failure> failure = Optional.ofNullable(failures.get(outbox));
-        Optional<String> error = failure.map(Failure::error);
+        Optional<String> error =
+                now.feed()
+                        .consumer(outbox)
+                        .flatMap(
+                                consumer ->
+                                        FeedAdvice.of(outbox, consumer, backlog, served, declared))
+                        .or(() -> failure.map(Failure::error));
         boolean holds = outbox.equals(Envelope.HELD) && queue.size() > 0;
         return new OutboxStatus(
                 outbox,
-                queue.size(),
-                queue.sizeBytes(),
-                queue.oldest().map(e -> e.id().entry()),
-                queue.oldest().map(e -> since(e.stampMillis())).orElse(0L),
-                handled.contains(outbox) || Envelope.holdsCommands(outbox),
+                queue.size() + backlog.records(),
+                queue.sizeBytes() + backlog.bytes(),
+                oldest.map(EventId::entry),
+                since(Math.min(queuedMillis, backlog.sinceMillis())),
+                served,
                 failure.map(Failure::count).orElse(0),
                 holds ? Optional.of(UpgradeText.held(queue, error)) : error,
-                queue.oldest().map(e -> e.id().position()),
+                oldest.map(EventId::position),
                 failure.flatMap(Failure::stopped),
                 oldestCall(outbox),
                 queue.deadLetters().size(),
@@ -360,7 +407,7 @@ public final class GroupEffects {
         return new OutboxStatus(
                 table,
                 lag.entries(),
-                0,
+                backlog(table).bytes(),
                 lag.oldest(),
                 since(lag.sinceMillis()),
                 true,

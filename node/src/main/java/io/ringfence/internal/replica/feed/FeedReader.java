@@ -39,16 +39,22 @@ public record FeedReader(EntryId at, PendingEffects effects, Log log, EntityTabl
 
     /** Waits until the replica has applied and written that entry. */
     public static FeedReader await(GroupContext shared, Index least) throws InterruptedException {
-        PublishedState published = shared.published();
         while (true) {
-            if (!published.awaitState(least, RECHECK)) continue;
-            Optional<PublishedState.AppliedState> state =
-                    published.state().filter(now -> !now.at().index().isBefore(least));
-            if (state.isEmpty()) continue;
-            published.awaitLog(state.get().at(), RECHECK);
-            Optional<FeedReader> reader = at(shared, state.get());
+            Optional<FeedReader> reader = await(shared, least, RECHECK);
             if (reader.isPresent()) return reader.get();
         }
+    }
+
+    /** Empty if the replica takes longer to apply that entry, or to write what it has applied. */
+    public static Optional<FeedReader> await(GroupContext shared, Index least, Duration atMost)
+            throws InterruptedException {
+        PublishedState published = shared.published();
+        if (!published.awaitState(least, atMost)) return Optional.empty();
+        Optional<PublishedState.AppliedState> state =
+                published.state().filter(now -> !now.at().index().isBefore(least));
+        if (state.isEmpty()) return Optional.empty();
+        published.awaitLog(state.get().at(), atMost);
+        return at(shared, state.get());
     }
 
     /** The table is taken after the log, so it has all that this log has dropped. */

@@ -122,6 +122,7 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
                         ? Optional.of(new Inspector(shared, machine))
                         : Optional.empty();
         this.outboxes = new LocalOutboxes<>(shared, machine, requester);
+        if (shared.storage().hasFeed()) outboxes.tendFeed();
         this.end = system.getWhenTerminated().toCompletableFuture();
     }
 

@@ -18,6 +18,8 @@ import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.internal.replica.delivery.EntityOutboxes;
 import io.ringfence.internal.replica.delivery.LeaderTaskRunner;
 import io.ringfence.internal.replica.delivery.OutboxDelivery;
+import io.ringfence.internal.replica.feed.FeedBacklogs;
+import io.ringfence.internal.replica.feed.FeedExpiry;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.internal.codec.EffectsCodec;
@@ -41,6 +43,8 @@ import java.util.function.Function;
 /** The outbox operations of {@link LocalGroupHandle}. */
 final class LocalOutboxes<C, R> {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+    private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(10);
+
     private static final String NOT_RESUMED =
             "the outbox has not resumed yet: see its status. If the position keeps changing, stop"
                     + " the group that writes it";
@@ -53,6 +57,14 @@ final class LocalOutboxes<C, R> {
         this.shared = shared;
         this.machine = machine;
         this.requester = requester;
+    }
+
+    /** Measures the backlogs in the feed, and lets kept events expire. */
+    void tendFeed() {
+        FeedExpiry expiry =
+                new FeedExpiry(shared, change -> send(change, Deadline.after(EXPIRY_TIMEOUT)));
+        shared.published().fenceListeners().add(expiry::schedule);
+        shared.effects().measureFeedBy(new FeedBacklogs(shared, expiry::schedule));
     }
 
     StateMachine<?, C, R> machine() {
@@ -151,7 +163,7 @@ final class LocalOutboxes<C, R> {
                     if (found.deadLetters() == 0) return rejected("the outbox has no dead letters");
                     Acknowledgement change =
                             Acknowledgement.of(kind, outbox, one.orElse(EventId.endOf(at)));
-                    return send(EffectsCodec.encode(change, Optional.empty()), end);
+                    return send(change, end);
                 });
     }
 
@@ -162,7 +174,7 @@ final class LocalOutboxes<C, R> {
         }
         Acknowledgement removal =
                 Acknowledgement.of(Acknowledgement.Kind.ONE, Envelope.HELD, message);
-        return send(EffectsCodec.encode(removal, Optional.empty()), end);
+        return send(removal, end);
     }
 
     CompletionStage<Outcome<EntryId>> acceptPosition(
@@ -239,6 +251,10 @@ final class LocalOutboxes<C, R> {
 
     private static CompletionStage<Outcome<EntryId>> rejected(String why) {
         return Requester.rejected(new Rejection.BadRequest(why));
+    }
+
+    private CompletionStage<Outcome<EntryId>> send(Acknowledgement change, Deadline end) {
+        return send(EffectsCodec.encode(change, Optional.empty()), end);
     }
 
     private CompletionStage<Outcome<EntryId>> send(Payload request, Deadline end) {

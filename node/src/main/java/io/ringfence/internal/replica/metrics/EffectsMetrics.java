@@ -6,9 +6,11 @@ import io.micrometer.core.instrument.Timer;
 import io.ringfence.EffectsStatus;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.internal.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Streams;
 import io.ringfence.protocol.internal.session.EffectsLimits;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ public final class EffectsMetrics {
     private final Counter postponed;
     private final Map<String, OutboxMeters> byOutbox = new ConcurrentHashMap<>();
 
-    private record OutboxMeters(List<Gauge> gauges, Counter failures) {}
+    private record OutboxMeters(List<Gauge> gauges, Optional<Counter> failures) {}
 
     public EffectsMetrics(
             MeterFactory meters,
@@ -59,7 +61,9 @@ public final class EffectsMetrics {
     }
 
     public void deliveryFailed(String outbox) {
-        byOutbox.computeIfAbsent(label(outbox), this::register).failures().increment();
+        byOutbox.computeIfAbsent(label(outbox), this::register)
+                .failures()
+                .ifPresent(Counter::increment);
     }
 
     /** Metrics for each pair of partitions would be too many. */
@@ -91,7 +95,7 @@ public final class EffectsMetrics {
             if (waiting.contains(outbox) || handled.contains(outbox)) continue;
             OutboxMeters unused = byOutbox.remove(outbox);
             unused.gauges().forEach(meters::remove);
-            meters.remove(unused.failures());
+            unused.failures().ifPresent(meters::remove);
         }
     }
 
@@ -113,6 +117,12 @@ public final class EffectsMetrics {
                                 "The age of the oldest of these entries, or 0.",
                                 () -> outboxes.apply(name).ageMillis() / 1e3),
                         own.gauge(
+                                "ringfence.table.lag.size",
+                                "bytes",
+                                "The size of the decisions that wait on disk for the table's"
+                                        + " history.",
+                                () -> outboxes.apply(name).bytes()),
+                        own.gauge(
                                 "ringfence.table.refill.compared",
                                 "Rows and entities that the running refill has compared, or NaN.",
                                 () ->
@@ -129,10 +139,35 @@ public final class EffectsMetrics {
                                 "1 while the table waits for an operator to accept its position.",
                                 () -> outboxes.apply(name).stopped().isPresent() ? 1 : 0));
         return new OutboxMeters(
-                gauges, own.counter("ringfence.table.failures", "Attempts to write that failed."));
+                gauges,
+                Optional.of(
+                        own.counter("ringfence.table.failures", "Attempts to write that failed.")));
+    }
+
+    /** Kept events are no lag, so the alerts on outboxes must not see them. */
+    private OutboxMeters registerRetention(String name) {
+        MeterFactory own = meters.with("kind", name.substring(Streams.KEPT.length()));
+        return new OutboxMeters(
+                List.of(
+                        own.gauge(
+                                "ringfence.kept.events",
+                                "Events that the kind keeps.",
+                                () -> outboxes.apply(name).events()),
+                        own.gauge(
+                                "ringfence.kept.size",
+                                "bytes",
+                                "The size of these events on disk.",
+                                () -> outboxes.apply(name).bytes()),
+                        own.gauge(
+                                "ringfence.kept.age",
+                                "seconds",
+                                "The age of the oldest of these events, or 0.",
+                                () -> outboxes.apply(name).ageMillis() / 1e3)),
+                Optional.empty());
     }
 
     private OutboxMeters register(String outbox) {
+        if (outbox.startsWith(Streams.KEPT)) return registerRetention(outbox);
         if (outbox.startsWith(OutboxStatus.TABLE)) return registerTable(outbox);
         MeterFactory own = meters.with("outbox", outbox);
         List<Gauge> gauges =
@@ -167,6 +202,8 @@ public final class EffectsMetrics {
                                 () -> outboxes.apply(outbox).stopped().isPresent() ? 1 : 0));
         return new OutboxMeters(
                 gauges,
-                own.counter("ringfence.outbox.failures", "Attempts to deliver that failed."));
+                Optional.of(
+                        own.counter(
+                                "ringfence.outbox.failures", "Attempts to deliver that failed.")));
     }
 }
