@@ -248,7 +248,7 @@ public final class Feed {
 
     /** Whether the partition has never had a consumer. */
     public boolean isEmpty() {
-        return nextNumber == 0 && erasedAt.equals(Index.ZERO);
+        return nextNumber == 0 && consumers.isEmpty() && erasedAt.equals(Index.ZERO);
     }
 
     @Override

@@ -76,9 +76,10 @@ public final class OutboxQueue {
                 sizeBytes + event.sizeBytes());
     }
 
-    /** An event that a rewind repeats does not replace its dead letter. */
+    /** An event and its repetition share a dead letter, which keeps the right to a command. */
     OutboxQueue plus(DeadLetter letter) {
-        if (dead.containsKey(letter.event().id())) return this;
+        DeadLetter known = dead.get(letter.event().id());
+        if (known != null) return letter.event().isRepeated() ? this : minus(known).plus(letter);
         return new OutboxQueue(
                 events,
                 dead.plus(letter.event().id(), letter),

@@ -38,6 +38,8 @@ public record Subscription(
     }
 
     int sizeBytes() {
-        return 64 + consumer.length() + streams.stream().mapToInt(s -> 8 + s.length()).sum();
+        // At most three bytes of UTF-8 for a char.
+        int names = streams.stream().mapToInt(name -> 8 + 3 * name.length()).sum();
+        return 64 + 3 * consumer.length() + names;
     }
 }

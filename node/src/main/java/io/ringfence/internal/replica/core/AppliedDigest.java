@@ -8,7 +8,9 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.Digest;
 import io.ringfence.protocol.internal.SessionLimits;
+import io.ringfence.protocol.internal.effects.FeedChange;
 import io.ringfence.protocol.internal.effects.Metadata;
+import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
 import java.security.MessageDigest;
@@ -108,6 +110,25 @@ final class AppliedDigest {
         add(decided.metadata(), decided.commandType());
         // Negative, unlike the length of any part.
         if (decided.changeBytes() > 0) addInt(-decided.changeBytes());
+        if (!decided.feed().isEmpty()) add(decided.feed());
+    }
+
+    private void add(FeedChange change) {
+        addLong(change.origin());
+        addInt(change.appended().size());
+        for (int i = 0; i < change.appended().size(); i++) {
+            FeedChange.Append each = change.appended().get(i);
+            addInt(each.stream());
+            addLong(each.ordinal());
+            addLong(each.offset());
+            addInt(each.records());
+            addInt(each.bytes());
+        }
+        for (Subscription each : change.subscribed()) {
+            add(Payload.utf8(each.consumer() + " " + String.join(" ", each.streams())));
+            addByte(each.fromOldest() ? 1 : 0);
+            addLong(each.retentionMillis());
+        }
     }
 
     /** Entries that earlier builds can write must keep their digest. */

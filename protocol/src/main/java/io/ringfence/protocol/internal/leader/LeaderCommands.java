@@ -72,8 +72,19 @@ final class LeaderCommands {
     }
 
     void onAcknowledge(LeaderStep step, Acknowledge m) {
-        if (m.command().isPresent()) submit(step, m.request(), m, m.command().get().size());
-        else if (admission.admits(step, m.request(), 0)) acknowledge(step, m, now(step));
+        if (m.command().isPresent()) {
+            submit(step, m.request(), m, m.command().get().size());
+        } else if (admission.admits(step, m.request(), sizeOf(step, m))) {
+            acknowledge(step, m, now(step));
+        }
+    }
+
+    /** A single event has been in an entry before, and can always be taken. */
+    private static int sizeOf(LeaderStep step, Acknowledge m) {
+        Acknowledgement.Detail detail = m.acknowledgement().detail();
+        return detail.events().size() == 1 && detail.entities().isEmpty()
+                ? Math.min(detail.sizeBytes(), step.settings().commandBytesMax())
+                : detail.sizeBytes();
     }
 
     void onHold(LeaderStep step) {
@@ -330,14 +341,15 @@ final class LeaderCommands {
         return entry.content() instanceof Content.Decided c && !c.effects().isEmpty();
     }
 
-    private void acknowledge(LeaderStep step, Acknowledge m, long stamp) {
+    private void acknowledge(LeaderStep step, Acknowledge request, long stamp) {
         Replication r = step.replication();
-        Optional<String> invalid = whyInvalid(r, m.acknowledgement());
+        Optional<String> invalid = whyInvalid(r, request.acknowledgement());
         if (invalid.isPresent()) {
-            reject(step, m, new Rejection.BadRequest(invalid.get()));
+            reject(step, request, new Rejection.BadRequest(invalid.get()));
             return;
         }
         DecidingState<?> state = deciding(r).orElseThrow();
+        Acknowledge m = afterRewinds(new FeedRules<>(state), request);
         Acknowledgement stored = m.acknowledgement();
         Optional<Rejection> early = m.command().flatMap(any -> outOfOrder(step, state, m));
         if (early.isPresent()) {
@@ -354,6 +366,17 @@ final class LeaderCommands {
         } else {
             reject(step, m, ((Acknowledged.Rejected) result).why());
         }
+    }
+
+    /** What the rewinds of its consumer leave of the request. */
+    private Acknowledge afterRewinds(FeedRules<?> feed, Acknowledge m) {
+        Acknowledgement a = m.acknowledgement();
+        if (rules.ignoresAcknowledgement(feed.isStale(a))) {
+            return new Acknowledge(m.request(), FeedRules.nothing(a.outbox()), Optional.empty());
+        }
+        return m.command().isPresent() && rules.dropsCommand(feed.isRepeated(a))
+                ? new Acknowledge(m.request(), a, Optional.empty())
+                : m;
     }
 
     /** A parked message fails, so that it is a dead letter again after an operator's retry. */
@@ -382,9 +405,19 @@ final class LeaderCommands {
             return Optional.of("the outbox " + a.outbox() + " has no dead letter " + a.upTo());
         }
         EntryId upTo = a.upTo().entry();
-        if (upTo.compareTo(r.log().lastId()) <= 0) return Optional.empty();
+        boolean ofConsumer = deciding(r).get().effects().feed().consumer(a.outbox()).isPresent();
+        if (upTo.compareTo(r.log().lastId()) <= 0
+                && !(ofConsumer && isBeyondItsEpoch(r.log(), upTo))) {
+            return Optional.empty();
+        }
         return Optional.of(
                 "the entry " + upTo + " does not exist: the log ends at " + r.log().lastId());
+    }
+
+    /** The feed is read from a position's index on, so such a position would hide later records. */
+    private static boolean isBeyondItsEpoch(Log log, EntryId id) {
+        return id.index().isAfter(log.lastId().index())
+                || log.idAt(id.index()).filter(at -> at.epoch().isAfter(id.epoch())).isPresent();
     }
 
     /** Without room for the handler's command, the event stays in its outbox. */

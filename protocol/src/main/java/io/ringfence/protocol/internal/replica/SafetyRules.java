@@ -478,6 +478,16 @@ public class SafetyRules extends TimerSafetyRules {
         return !message;
     }
 
+    /** An acknowledgement from before a rewind would skip what is to be read again (ADR 0092). */
+    public boolean ignoresAcknowledgement(boolean precedesRewind) {
+        return precedesRewind;
+    }
+
+    /** A handler's command is decided only for the first delivery of its event (ADR 0092). */
+    public boolean dropsCommand(boolean eventIsRepeated) {
+        return eventIsRepeated;
+    }
+
     /** The error of a dead letter takes only the room that its outbox has (ADR 0065). */
     public boolean shortensErrors() {
         return true;

@@ -355,9 +355,7 @@ public record DecidingState<S>(
                         ? effects.outbox(outbox)
                                 .deadLetter(acknowledgement.upTo())
                                 .map(DeadLetter::event)
-                        : effects.outbox(outbox)
-                                .get(acknowledgement.upTo())
-                                .or(() -> feed.carried(request));
+                        : feed.eventOf(request);
         Metadata metadata = Metadata.NONE;
         // The metadata of one event says nothing about an acknowledgement of several.
         if (event.isPresent()
@@ -365,7 +363,7 @@ public record DecidingState<S>(
                 && (command.isPresent() || acknowledgement.kind() != Acknowledgement.Kind.UP_TO)) {
             metadata = Envelope.opened(event.get().metadata());
         }
-        if (command.isPresent() && event.isPresent() && !event.get().isRepeated()) {
+        if (command.isPresent() && event.isPresent()) {
             Entry entry =
                     Entry.of(
                             id,

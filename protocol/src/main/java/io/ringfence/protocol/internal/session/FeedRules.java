@@ -6,6 +6,7 @@ import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.Acknowledgement.Detail;
 import io.ringfence.protocol.internal.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.effects.FeedChange;
@@ -13,6 +14,7 @@ import io.ringfence.protocol.internal.effects.FeedConsumer;
 import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.FeedStream;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
+import io.ringfence.protocol.internal.effects.OutboxQueue;
 import io.ringfence.protocol.internal.effects.Streams;
 import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.log.Content;
@@ -191,20 +193,33 @@ public record FeedRules<S>(DecidingState<S> ahead) {
     }
 
     /**
-     * The request as its entry records it. One from before a rewind changes nothing, or it would
-     * skip the events that are to be read again.
+     * The request as its entry records it. The channels of messages are no consumers, so no removal
+     * changes them.
      */
     Acknowledgement logged(Acknowledgement a) {
         if (a.kind() == Kind.ERASE) return a;
         Optional<FeedConsumer> consumer = feed().consumer(a.outbox());
-        if (isStale(a) || (a.kind() == Kind.TAKE && consumer.isEmpty())) return nothing(a.outbox());
+        boolean needsConsumer =
+                a.kind() == Kind.TAKE
+                        || (a.kind() == Kind.REMOVE && Envelope.holdsCommands(a.outbox()));
+        if (needsConsumer && consumer.isEmpty()) return nothing("");
         if (a.kind() != Kind.TAKE) return a.with(Detail.NONE);
         return a.with(Detail.ofEvents(waiting(consumer.get(), a)));
     }
 
-    /** The event of a handler's command, if the request has it, and it still waits in the feed. */
-    Optional<OutboxEvent> carried(Acknowledgement a) {
-        if (a.kind() != Kind.UP_TO || isStale(a)) return Optional.empty();
+    /** The event that the request acknowledges, if it still waits in the heap or in the feed. */
+    Optional<OutboxEvent> eventOf(Acknowledgement a) {
+        OutboxQueue heap = ahead.effects().outbox(a.outbox());
+        return heap.get(a.upTo()).or(() -> carried(a));
+    }
+
+    /** Whether a rewind has delivered the request's event again. */
+    public boolean isRepeated(Acknowledgement a) {
+        return eventOf(a).filter(OutboxEvent::isRepeated).isPresent();
+    }
+
+    private Optional<OutboxEvent> carried(Acknowledgement a) {
+        if (a.kind() != Kind.UP_TO) return Optional.empty();
         return feed().consumer(a.outbox()).stream()
                 .flatMap(consumer -> waiting(consumer, a).stream())
                 .filter(event -> event.id().equals(a.upTo()))
@@ -218,12 +233,14 @@ public record FeedRules<S>(DecidingState<S> ahead) {
                 .toList();
     }
 
-    private boolean isStale(Acknowledgement a) {
+    /** Whether the sender has not seen the last rewind of its consumer. */
+    public boolean isStale(Acknowledgement a) {
         EntryId now = feed().consumer(a.outbox()).map(FeedConsumer::rewound).orElse(EntryId.ZERO);
         return a.detail().rewound().filter(known -> !known.equals(now)).isPresent();
     }
 
-    private static Acknowledgement nothing(String outbox) {
+    /** An acknowledgement that changes nothing. */
+    public static Acknowledgement nothing(String outbox) {
         return new Acknowledgement(outbox, EventId.ZERO);
     }
 }
