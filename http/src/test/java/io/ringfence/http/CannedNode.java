@@ -106,7 +106,8 @@ final class CannedNode implements AutoCloseable {
                 -1,
                 NodeReport.Backlog.NONE,
                 false,
-                false);
+                false,
+                0);
     }
 
     /** Rejects further requests with that reason, as a node without a group does. */

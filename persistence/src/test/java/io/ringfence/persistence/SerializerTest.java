@@ -50,7 +50,10 @@ class SerializerTest {
     }
 
     private static List<Object> withSegments() {
-        Snapshot segmented = DataFormatSamples.SNAPSHOT.withSegments(400_000, 100L << 30);
+        Snapshot segmented =
+                DataFormatSamples.SNAPSHOT
+                        .withSegments(400_000, 100L << 30)
+                        .withFeedBytes(90L << 30);
         Response.SnapshotProgress m =
                 (Response.SnapshotProgress) Samples.messages().get("SnapshotProgress");
         return List.of(

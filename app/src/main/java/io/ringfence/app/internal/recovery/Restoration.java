@@ -2,6 +2,7 @@ package io.ringfence.app.internal.recovery;
 
 import io.ringfence.internal.legacy.OldFormats;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.FeedChanges;
 import io.ringfence.internal.replica.entity.store.EntityBackup;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.internal.replica.entity.store.StoppedEntities;
@@ -51,7 +52,7 @@ final class Restoration implements AutoCloseable {
         Iterator<byte[]> state =
                 OldFormats.include(at.format())
                         ? EntityPages.records(entries.count(), entries.run())
-                        : entities.write(entries);
+                        : entities.write(entries, FeedChanges.NONE);
         SnapshotRecords records = new SnapshotRecords(Sessions.NONE, effects, state);
         return entities.complete(write(at, chain, records));
     }

@@ -149,7 +149,7 @@ class PartitionsStatusTest {
             long epoch = node.equals("r1") ? 5 : 0;
             var replica =
                     new NodeReport.Replica(
-                            0, "", true, epoch, 0, -1, NodeReport.Backlog.NONE, false, false);
+                            0, "", true, epoch, 0, -1, NodeReport.Backlog.NONE, false, false, 0);
             reports.put(node, new NodeReport("", 1 << 20, 1 << 30, 0, List.of(replica), 0, ""));
         }
         reports.remove(down);

@@ -52,6 +52,7 @@ public record NodeReport(
      * @param backlog empty unless the leader is on this node
      * @param inFile whether its state is in a file, and not in the heap
      * @param frozen whether it has applied a freeze
+     * @param feedBytes how many of the bytes are in the feed, which takes no heap
      */
     public record Replica(
             int partition,
@@ -62,14 +63,15 @@ public record NodeReport(
             int receivedPercent,
             Backlog backlog,
             boolean inFile,
-            boolean frozen) {
+            boolean frozen,
+            long feedBytes) {
         private static final long LAG_MAX = 1_000;
 
         /** A file's index takes about its size divided by this. The log counts as a buffer. */
         private static final int INDEX_DIVISOR = 128;
 
         long heapBytes() {
-            return inFile ? bytes / INDEX_DIVISOR : bytes;
+            return inFile ? (bytes - feedBytes) / INDEX_DIVISOR : bytes;
         }
 
         boolean votes() {
@@ -83,7 +85,7 @@ public record NodeReport(
         }
 
         static Replica deleting(int partition) {
-            return new Replica(partition, DELETING, false, 0, 0, -1, Backlog.NONE, false, false);
+            return new Replica(partition, DELETING, false, 0, 0, -1, Backlog.NONE, false, false, 0);
         }
 
         static Replica of(int partition, GroupContext shared) {
@@ -91,7 +93,7 @@ public record NodeReport(
             PublishedState.View view = published.replica().orElse(null);
             if (view == null) {
                 return new Replica(
-                        partition, "starting", false, 0, 0, -1, Backlog.NONE, false, false);
+                        partition, "starting", false, 0, 0, -1, Backlog.NONE, false, false, 0);
             }
             ReplicaState state = view.state();
             ReplicaRole role = ReplicaStatusMapper.role(state, view.volatileState(), published);
@@ -118,7 +120,8 @@ public record NodeReport(
                             .map(fence -> Backlog.of(shared.effects().status().outboxes()))
                             .orElse(Backlog.NONE),
                     shared.storage().directory().isPresent(),
-                    shared.effects().pending().isFrozen());
+                    shared.effects().pending().isFrozen(),
+                    state.snapshot().map(Snapshot::feedBytes).orElse(0L));
         }
     }
 

@@ -4,7 +4,9 @@ import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.memory.LogBudget;
 import io.ringfence.internal.replica.memory.NodeHeap;
 import io.ringfence.internal.replica.memory.SkippedSnapshots;
+import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.log.LogLimit;
+import io.ringfence.protocol.internal.log.Snapshot;
 import io.ringfence.protocol.internal.log.SnapshotPace;
 import io.ringfence.protocol.internal.log.SnapshotSkipping;
 import io.ringfence.protocol.internal.replica.Action;
@@ -60,7 +62,7 @@ final class LogKeeper {
         heap.borrowed(budget.borrowedBytes() * shared.budget().groups());
         boolean failing = shared.published().snapshotFailure().isPresent();
         if (!failing) failures = 0;
-        long diskBytes = disk.logBytes();
+        long diskBytes = disk.logBytes(feed().streams().size());
         long bytes = budget.limitBytes();
         if (diskBytes < bytes) {
             long tailBytes = state.log().sizeBytes() - ReplicaDisk.bytesAfterSnapshot(state);
@@ -113,13 +115,29 @@ final class LogKeeper {
 
     /** Only a snapshot lets the journal shrink, and frees what was deleted (ADR 0078). */
     private boolean isNeededByDisk(ReplicaState state) {
-        long roomBytes = disk.logBytes();
+        long roomBytes = disk.logBytes(feed().streams().size());
         if (roomBytes == 0) return false;
         if (ReplicaDisk.bytesAfterSnapshot(state) > roomBytes - roomBytes / 4) return true;
-        if (ReplicaDisk.isWorthASnapshot(state, shrunkBytes())) return true;
+
         long pauseMillis = Math.max(FULL_PAUSE_MILLIS, 3 * pace.lastMillis());
         long idleMillis = shared.clock().nowMillis() - pace.sinceMillis();
+        if (state.snapshot().filter(newest -> freesEnough(newest, idleMillis)).isPresent()) {
+            return true;
+        }
         return disk.isFull() && (!pace.wasTimed() || idleMillis >= pauseMillis);
+    }
+
+    private boolean freesEnough(Snapshot newest, long idleMillis) {
+        long droppedBytes =
+                shared.published()
+                        .state()
+                        .map(applied -> shared.storage().droppedBytes(applied.effects().feed()))
+                        .orElse(0L);
+        return ReplicaDisk.isWorthASnapshot(newest, shrunkBytes(), droppedBytes, idleMillis);
+    }
+
+    private Feed feed() {
+        return shared.effects().pending().feed();
     }
 
     private long shrunkBytes() {

@@ -23,6 +23,20 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
     /** No snapshot is taken or dropped only to free less than this. */
     private static final long FREED_BYTES_MIN = 16 << 20;
 
+    /**
+     * The feed counts as a state of its size divided by this, because only an erasure rewrites
+     * segments in its middle.
+     */
+    private static final int FEED_DIVISOR = 8;
+
+    /** The room that the disk keeps for a byte of the log is enough for this many streams. */
+    private static final int STREAMS_PER_STATE = 3;
+
+    /**
+     * Records that all consumers have passed stay on disk for at most this long after a snapshot.
+     */
+    private static final long DROPPED_MILLIS_MAX = 60_000;
+
     private boolean isUsed() {
         return files.isPresent() || disk.hasDatabase();
     }
@@ -36,7 +50,7 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
             ReplicaState state, long writtenBytes, Optional<Snapshot> received, long segmentBytes) {
         if (!isUsed()) return;
         long writing = Math.max(writtenBytes, bytes(received));
-        long stateBytes = bytes(state.snapshot());
+        long stateBytes = state.snapshot().map(ReplicaDisk::countedBytes).orElse(0L);
         long previousBytes = bytes(state.snapshots().before());
         int copies = 1;
         long replacedBytes = stateBytes;
@@ -44,7 +58,10 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
             copies = disk.hasDatabase() && hasFewVoters(state) ? 2 : 1;
             replacedBytes = copies * Math.min(stateBytes, REPLACED_BYTES_MAX);
             previousBytes =
-                    copies * Math.min(previousBytes, Math.max(0, segmentBytes - stateBytes));
+                    copies
+                            * Math.min(
+                                    previousBytes,
+                                    Math.max(0, segmentBytes - bytes(state.snapshot())));
         }
         disk.report(
                 group,
@@ -58,9 +75,23 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
                         copies * writing));
     }
 
-    /** Whether deletes have freed a quarter of the entities, however small their entries are. */
-    static boolean isWorthASnapshot(ReplicaState state, long shrunkBytes) {
-        return shrunkBytes >= Math.max(FREED_BYTES_MIN, bytes(state.snapshot()) / 4);
+    /** What the marks of the disk take for the size of that snapshot. */
+    static long countedBytes(Snapshot snapshot) {
+        return snapshot.stateBytes() + snapshot.feedBytes() / FEED_DIVISOR;
+    }
+
+    /**
+     * Whether the next snapshot should not wait for further entries: deletes have freed a quarter
+     * of the entities, however small their entries are, or the consumers have passed much of the
+     * feed.
+     *
+     * @param idleMillis since the last snapshot
+     */
+    static boolean isWorthASnapshot(
+            Snapshot newest, long shrunkBytes, long droppedBytes, long idleMillis) {
+        long droppedMin = idleMillis >= DROPPED_MILLIS_MAX ? 0 : newest.bytes() / 4;
+        return shrunkBytes >= Math.max(FREED_BYTES_MIN, newest.stateBytes() / 4)
+                || droppedBytes >= Math.max(FREED_BYTES_MIN, droppedMin);
     }
 
     /**
@@ -71,7 +102,7 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
      */
     boolean needsRoom(ReplicaState state, Snapshot taken, long writtenBytes) {
         long replacedBytes = bytes(state.snapshot()) - taken.bytes() + writtenBytes;
-        long bytesMax = Math.min(REPLACED_BYTES_MAX, taken.bytes() + FREED_BYTES_MIN);
+        long bytesMax = Math.min(REPLACED_BYTES_MAX, countedBytes(taken) + FREED_BYTES_MIN);
         return isFull() || (files.isPresent() && replacedBytes > bytesMax);
     }
 
@@ -100,9 +131,14 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
         return isUsed() ? disk.addTo(heap) : heap;
     }
 
-    /** What the log may take after the newest snapshot. */
-    long logBytes() {
-        return isUsed() ? disk.logBytes() : Long.MAX_VALUE;
+    /**
+     * What the log may take after the newest snapshot. That stores an event once for each of its
+     * streams.
+     */
+    long logBytes(int streams) {
+        if (!isUsed()) return Long.MAX_VALUE;
+        long bytes = disk.logBytes();
+        return streams == 0 ? bytes : bytes / (STREAMS_PER_STATE + streams) * STREAMS_PER_STATE;
     }
 
     boolean isFull() {

@@ -107,7 +107,7 @@ final class SnapshotTaker {
     /** The snapshot in progress, which follows {@code last}. */
     Optional<SnapshotPace.Work> work(Optional<Snapshot> last) {
         if (unhandled == 0) return Optional.empty();
-        return latest.map(meter -> meter.work(last.map(Snapshot::bytes).orElse(0L)));
+        return latest.map(meter -> meter.work(last.map(Snapshot::stateBytes).orElse(0L)));
     }
 
     /** What the snapshot in progress has written so far; 0 without one. */

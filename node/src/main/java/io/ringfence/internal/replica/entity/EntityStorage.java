@@ -8,6 +8,7 @@ import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.internal.replica.entity.store.EntityFiles;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.entity.store.EntityTable;
 import io.ringfence.internal.replica.entity.store.Splice;
 import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.internal.replica.state.ReadAhead;
@@ -24,6 +25,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.EntryEffects;
+import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.TimerWindow;
@@ -135,6 +137,12 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     @Override
     public long shrunkBytes(Object state) {
         return ((EntityMap) state).shrunkBytes();
+    }
+
+    @Override
+    public long droppedBytes(Feed feed) {
+        EntityTable table = files.current();
+        return table == null ? 0 : table.feed().droppedBytes(feed.streams());
     }
 
     @Override

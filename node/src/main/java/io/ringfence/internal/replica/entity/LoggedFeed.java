@@ -4,6 +4,7 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.levels.FeedChanges;
 import io.ringfence.internal.replica.entity.levels.FeedRecord;
 import io.ringfence.internal.replica.state.SnapshotFeed;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.EventId;
@@ -66,9 +67,13 @@ public final class LoggedFeed implements FeedChanges {
         Optional<String> kind =
                 Streams.kindOfEvents(stream.name()).or(() -> Streams.kindOfHistory(stream.name()));
         Map<String, EventId> upTo = new HashMap<>();
-        for (Entry entry : logAfter(skipped).range(skipped.next(), last)) {
+        Log entries = logAfter(skipped);
+        for (Index index = skipped.next(); !index.isAfter(last); index = index.next()) {
+            Entry entry = entries.entry(index);
             if (!(entry.content() instanceof Content.Decided decided)) continue;
-            decided.effects().acknowledged().ifPresent(request -> add(request, kind, upTo));
+            decided.effects()
+                    .acknowledged()
+                    .ifPresent(request -> add(entry.id(), request, kind, upTo));
         }
         if (upTo.isEmpty()) return Optional.empty();
         return Optional.of(
@@ -80,11 +85,17 @@ public final class LoggedFeed implements FeedChanges {
                                                 EventId.ZERO)));
     }
 
+    /** An entry erases no later record, because only some snapshots would have both. */
     private static void add(
-            Acknowledgement request, Optional<String> kind, Map<String, EventId> upTo) {
+            EntryId entry,
+            Acknowledgement request,
+            Optional<String> kind,
+            Map<String, EventId> upTo) {
+        EventId end = EventId.before(entry);
+        EventId last = request.upTo().isAfter(end) ? end : request.upTo();
         for (String id : request.detail().entities()) {
             if (kind.isEmpty() || kind.get().equals(EntityIds.kind(id))) {
-                upTo.merge(id, request.upTo(), EventId::max);
+                upTo.merge(id, last, EventId::max);
             }
         }
     }

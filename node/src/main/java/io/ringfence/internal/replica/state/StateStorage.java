@@ -6,6 +6,7 @@ import io.ringfence.persistence.internal.snapshot.ChunkStore;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
+import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
@@ -82,6 +83,11 @@ public interface StateStorage {
 
     /** About how much a snapshot of that state would take off the files. */
     default long shrunkBytes(Object state) {
+        return 0;
+    }
+
+    /** About how much a snapshot with that feed would take off the files. */
+    default long droppedBytes(Feed feed) {
         return 0;
     }
 

@@ -94,6 +94,7 @@ final class SnapshotCodec {
                         .setChunks(snapshot.chunks())
                         .setBytes(snapshot.bytes());
         if (snapshot.segmented()) record.setSegmented(true);
+        if (snapshot.feedBytes() > 0) record.setFeedBytes(snapshot.feedBytes());
         snapshot.copyOf().ifPresent(origin -> record.setCopyOf(origin.name()));
         return record.build();
     }
@@ -111,6 +112,7 @@ final class SnapshotCodec {
                 number(p.hasChunks(), p.getChunks(), "number of chunks"),
                 number(p.hasBytes(), p.getBytes(), "snapshot's size"),
                 p.getSegmented(),
+                p.getFeedBytes(),
                 optional(p.hasCopyOf(), p.getCopyOf(), r -> replica(true, r, "snapshot's origin")));
     }
 

@@ -333,7 +333,10 @@ final class LeaderSnapshots {
         long bytes = bytesAfter(r.log(), after);
         if (bytes > LeaderLogLimit.of(step).highBytes()) return false;
         long stateBytes =
-                r.history().held().values().stream().mapToLong(Snapshot::bytes).max().orElse(0);
+                r.history().held().values().stream()
+                        .mapToLong(Snapshot::stateBytes)
+                        .max()
+                        .orElse(0);
         // Every replica holds the entries that skipped snapshots leave in the log.
         long skipped = skipping.spacing(settings, stateBytes) - settings.everyBytes();
         return bytes - skipped <= settings.heldBytesMax();

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param chunks the number of chunks, which are numbered from 0
  * @param bytes the total size of all chunks
  * @param segmented whether most chunks belong to segments, which other snapshots share (ADR 0009)
+ * @param feedBytes how many of the bytes are in the feed (ADR 0092)
  * @param copyOf the replica from which this state, or an earlier one that it was computed from, was
  *     copied before a quorum had confirmed it; empty otherwise (ADR 0059)
  */
@@ -29,6 +30,7 @@ public record Snapshot(
         int chunks,
         long bytes,
         boolean segmented,
+        long feedBytes,
         Optional<ReplicaId> copyOf) {
     public Snapshot {
         boolean nowhere = position.id().equals(EntryId.ZERO);
@@ -46,11 +48,12 @@ public record Snapshot(
             Digest content,
             int chunks,
             long bytes) {
-        this(position, chain, state, content, chunks, bytes, false, Optional.empty());
+        this(position, chain, state, content, chunks, bytes, false, 0, Optional.empty());
     }
 
     public Snapshot withCopyOf(Optional<ReplicaId> origin) {
-        return new Snapshot(position, chain, state, content, chunks, bytes, segmented, origin);
+        return new Snapshot(
+                position, chain, state, content, chunks, bytes, segmented, feedBytes, origin);
     }
 
     public SnapshotId id() {
@@ -66,7 +69,8 @@ public record Snapshot(
     }
 
     public Snapshot movedTo(LogPosition other) {
-        return new Snapshot(other, chain, state, content, chunks, bytes, segmented, copyOf);
+        return new Snapshot(
+                other, chain, state, content, chunks, bytes, segmented, feedBytes, copyOf);
     }
 
     /** This snapshot as the head of segments, whose chunks follow its own. */
@@ -79,7 +83,18 @@ public record Snapshot(
                 Math.addExact(chunks, moreChunks),
                 bytes + moreBytes,
                 true,
+                feedBytes,
                 copyOf);
+    }
+
+    public Snapshot withFeedBytes(long ofFeed) {
+        return new Snapshot(
+                position, chain, state, content, chunks, bytes, segmented, ofFeed, copyOf);
+    }
+
+    /** Without the feed, whose segments later snapshots keep as they are. */
+    public long stateBytes() {
+        return bytes - feedBytes;
     }
 
     public Index index() {

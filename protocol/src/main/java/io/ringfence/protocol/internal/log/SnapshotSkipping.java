@@ -48,7 +48,7 @@ public record SnapshotSkipping(
     /**
      * The newest position in {@code (from, to]} that is not skipped; zero without one.
      *
-     * @param stateBytes the size of the replica's newest snapshot
+     * @param stateBytes the {@link Snapshot#stateBytes} of the replica's newest snapshot
      */
     public Index newest(SnapshotSettings settings, Log log, Index from, Index to, long stateBytes) {
         // Without size-based positions, nothing would limit the log.

@@ -54,7 +54,7 @@ final class ReplicaSnapshots {
         if (isApplySuspended(s, volatileState)) return List.of();
         Index snapshot = rules.newestPosition(settings, s.log(), from, to);
         if (snapshot.isAfter(from) && maySkip(s, volatileState.skipping())) {
-            long stateBytes = s.snapshot().map(Snapshot::bytes).orElse(0L);
+            long stateBytes = s.snapshot().map(Snapshot::stateBytes).orElse(0L);
             snapshot = volatileState.skipping().newest(settings, s.log(), from, to, stateBytes);
         }
         return applying(s, from, to, snapshot);

@@ -12,7 +12,8 @@ import java.util.NoSuchElementException;
 /**
  * The segments that hold the records of the feed after one entry. They follow from the log alone.
  *
- * @param at that entry; zero while the feed has no stream
+ * @param at that entry; zero while the feed has no stream. No head stores it, because a restore or
+ *     a recovery moves a snapshot to another entry
  * @param streams a level for each stream that has records, in the order of their numbers. Its
  *     cursor is the stream's number
  */
@@ -40,18 +41,31 @@ public record FeedLayout(Index at, List<Level> streams) {
                 .orElse(Level.EMPTY);
     }
 
-    /** The size of the segments whose records have all gone from the streams that exist now. */
+    public long bytes() {
+        return streams.stream().mapToLong(Level::bytes).sum();
+    }
+
+    /**
+     * The size of the segments whose records have all gone from the streams that exist now. It
+     * visits no other segment.
+     */
     public long droppedBytes(List<FeedStream> now) {
-        long dropped = streams.stream().mapToLong(Level::bytes).sum();
-        for (FeedStream stream : now) dropped -= needed(stream).bytes();
+        long dropped = 0;
+        for (Level level : streams) {
+            int number = ByteBuffer.wrap(level.cursor()).getInt();
+            int gone = level.segments().size();
+            for (FeedStream each : now) {
+                if (each.number() == number) gone = firstAfter(level, each.floor());
+            }
+            for (int i = 0; i < gone; i++) dropped += level.segments().get(i).bytes();
+        }
         return dropped;
     }
 
     /** The segments of that stream that have a record above its floor. */
-    Level needed(FeedStream stream) {
+    List<Segment> needed(FeedStream stream) {
         Level all = of(stream);
-        return all.with(
-                all.segments().subList(firstAfter(all, stream.floor()), all.segments().size()));
+        return all.segments().subList(firstAfter(all, stream.floor()), all.segments().size());
     }
 
     private static int firstAfter(Level level, EventId id) {

@@ -17,54 +17,94 @@ public final class FeedWriter {
     /** A segment is born at the number of its stream, followed by this many bits of its ordinal. */
     private static final int ORDINAL_BITS = 44;
 
+    /** A range has fewer than 2 to the power of this many records. */
+    private static final int SPAN_BITS = 16;
+
+    /**
+     * The work on one stream.
+     *
+     * @param first the first record that is added; null without one
+     * @param added the further ones
+     */
+    private record Plan(
+            FeedStream stream,
+            List<Segment> stored,
+            Optional<Predicate<FeedRecord>> erased,
+            FeedRecord first,
+            Iterator<FeedRecord> added) {}
+
     private final long rangeBytes;
     private final SegmentStore store;
     private final SegmentWriter writer;
     private final Cursor entry = new Cursor();
+    private final Index at;
+    private final List<Plan> plans = new ArrayList<>();
 
-    public FeedWriter(Merges.Sizes sizes, SegmentStore store) {
+    public FeedWriter(
+            Merges.Sizes sizes, SegmentStore store, FeedLayout before, FeedChanges changes) {
         this.rangeBytes = sizes.segmentBytes() / 2;
         this.store = store;
         this.writer = new SegmentWriter(store);
-    }
-
-    /** The layout after those changes. */
-    public FeedLayout after(FeedLayout before, FeedChanges changes) {
-        if (changes.streams().isEmpty()) return FeedLayout.NONE;
-        List<Level> levels = new ArrayList<>();
+        this.at = changes.streams().isEmpty() ? Index.ZERO : changes.at();
         for (FeedStream stream : changes.streams()) {
             if (!stream.hasAfter(stream.floor())) continue;
-            List<Segment> segments = segments(stream, before, changes);
-            if (!segments.isEmpty()) levels.add(FeedLayout.level(stream, segments));
+            Iterator<FeedRecord> added = changes.added(stream, before.at());
+            plans.add(
+                    new Plan(
+                            stream,
+                            before.needed(stream),
+                            changes.erased(stream, before.at()),
+                            added.hasNext() ? added.next() : null,
+                            added));
         }
-        return new FeedLayout(changes.at(), levels);
     }
 
-    private List<Segment> segments(FeedStream stream, FeedLayout before, FeedChanges changes) {
-        Index covered = before.at();
-        Optional<Predicate<FeedRecord>> erased = changes.erased(stream, covered);
-        Output out = new Output(stream, erased.orElse(any -> false));
-        List<Segment> stored = before.needed(stream).segments();
-        Iterator<FeedRecord> added = changes.added(stream, covered);
-        FeedRecord first = added.hasNext() ? added.next() : null;
+    /** Roughly what {@link #write} searches for erased records, and twice what it adds. */
+    public long expectedBytes() {
+        long bytes = 0;
+        for (Plan each : plans) {
+            if (each.first() != null) bytes += 2 * (each.stream().bytes() - each.first().offset());
+            if (each.erased().isPresent()) {
+                bytes += each.stored().stream().mapToLong(Segment::bytes).sum();
+            }
+        }
+        return bytes;
+    }
+
+    /** The layout after the changes. Call it once. */
+    public FeedLayout write() {
+        List<Level> levels = new ArrayList<>();
+        for (Plan each : plans) {
+            List<Segment> segments = segments(each);
+            if (!segments.isEmpty()) levels.add(FeedLayout.level(each.stream(), segments));
+        }
+        return new FeedLayout(at, levels);
+    }
+
+    private List<Segment> segments(Plan plan) {
+        FeedStream stream = plan.stream();
+        List<Segment> stored = plan.stored();
+        FeedRecord first = plan.first();
+        Output out = new Output(stream, plan.erased().orElse(any -> false));
         for (int i = 0; i < stored.size(); i++) {
             Segment each = stored.get(i);
             boolean isCut = i == 0 && !FeedRecord.idOf(each.first()).isAfter(stream.floor());
             boolean grows =
                     i == stored.size() - 1 && first != null && rangeOf(each) == rangeOf(first);
-            if (isCut || grows || erased.filter(gone -> has(each, gone)).isPresent()) {
+            if (isCut || grows || plan.erased().filter(gone -> has(each, gone)).isPresent()) {
                 FeedLayout.records(each, store).forEachRemaining(out::add);
             } else {
                 out.keep(each);
             }
         }
         if (first != null) out.add(first);
-        added.forEachRemaining(out::add);
+        plan.added().forEachRemaining(out::add);
         out.seal();
         return out.segments;
     }
 
     private boolean has(Segment segment, Predicate<FeedRecord> wanted) {
+        store.searching(segment);
         for (var all = FeedLayout.records(segment, store); all.hasNext(); ) {
             if (wanted.test(all.next())) return true;
         }
@@ -88,6 +128,7 @@ public final class FeedWriter {
         // Of the open segment.
         private FeedRecord first;
         private long lastOrdinal;
+        private int records;
 
         Output(FeedStream stream, Predicate<FeedRecord> erased) {
             this.stream = stream;
@@ -104,18 +145,23 @@ public final class FeedWriter {
             if (first != null && rangeOf(first) != rangeOf(record)) seal();
             if (first == null) first = record;
             lastOrdinal = record.ordinal();
+            records++;
             entry.set(FeedRecord.key(record.id()), record.value());
             writer.add(entry);
         }
 
         /**
-         * The negative number tells the segment from those of entities, and from its earlier forms.
+         * The number is negative, unlike those of entities. It has the distance to the last record,
+         * and how many records between were erased, so each form of a segment has its own name.
          */
         void seal() {
             if (first == null) return;
             long born = ((long) stream.number() << ORDINAL_BITS) ^ first.ordinal();
-            segments.add(writer.seal(born, (int) (first.ordinal() - lastOrdinal - 1)));
+            int span = (int) (lastOrdinal - first.ordinal());
+            int gone = span + 1 - records;
+            segments.add(writer.seal(born, Integer.MIN_VALUE | gone << SPAN_BITS | span));
             first = null;
+            records = 0;
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.ringfence.internal.replica.entity.levels;
 
+import io.ringfence.persistence.internal.snapshot.SnapshotReader;
 import io.ringfence.protocol.Index;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,8 +18,8 @@ import java.util.stream.Stream;
  * @param freedBytes what those changes have made obsolete
  * @param levels the newest comes first. That one is the tail, which has the changes since the last
  *     step
- * @param feed the records that the snapshot keeps for consumers. With a stream, the first record
- *     has version 3, and also the feed's entry and the number of levels of entities
+ * @param feed the records that the snapshot keeps for consumers. If it has segments, the first
+ *     record has version 3, and also the number of levels of entities
  */
 public record SegmentLayout(
         long count,
@@ -29,10 +31,14 @@ public record SegmentLayout(
     public static final SegmentLayout EMPTY =
             new SegmentLayout(0, 0, 0, Timers.NONE, List.of(Level.EMPTY));
 
+    /** The order of the log. Entries that change no entity may still change the feed. */
+    public static final Comparator<SegmentLayout> OLDEST_FIRST =
+            Comparator.comparingLong(SegmentLayout::count).thenComparing(each -> each.feed().at());
+
     private static final byte VERSION = 2;
     private static final int NUMBERS_BYTES = 1 + 5 * Long.BYTES;
     private static final byte VERSION_WITH_FEED = 3;
-    private static final int NUMBERS_WITH_FEED_BYTES = NUMBERS_BYTES + Long.BYTES + Integer.BYTES;
+    private static final int NUMBERS_WITH_FEED_BYTES = NUMBERS_BYTES + Integer.BYTES;
 
     /**
      * The entries that are timers.
@@ -61,7 +67,7 @@ public record SegmentLayout(
                 || (first.length == NUMBERS_WITH_FEED_BYTES && first[0] == VERSION_WITH_FEED);
     }
 
-    /** Takes all remaining records. */
+    /** Takes all remaining records. They do not have {@link FeedLayout#at}. */
     public static SegmentLayout read(byte[] first, Iterator<byte[]> rest) {
         if (!startsWith(first)) {
             throw new IllegalArgumentException("the snapshot lists no segments");
@@ -74,15 +80,25 @@ public record SegmentLayout(
         long freed = in.getLong();
         Timers timers = new Timers(in.getLong(), in.getLong());
         if (!in.hasRemaining()) return new SegmentLayout(count, changed, freed, timers, levels);
-        Index at = Index.of(in.getLong());
+
         int ofEntities = in.getInt();
-        FeedLayout feed = new FeedLayout(at, levels.subList(ofEntities, levels.size()));
+        FeedLayout feed = new FeedLayout(Index.ZERO, levels.subList(ofEntities, levels.size()));
         return new SegmentLayout(
                 count, changed, freed, timers, levels.subList(0, ofEntities), feed);
     }
 
+    /** Like {@link #read}, for a layout that later snapshots continue from. */
+    public static SegmentLayout ofHead(byte[] first, SnapshotReader rest) {
+        Index at =
+                rest.effects().feed().streams().isEmpty()
+                        ? Index.ZERO
+                        : rest.snapshot().entryId().index();
+        SegmentLayout layout = read(first, rest);
+        return layout.with(new FeedLayout(at, layout.feed().streams()));
+    }
+
     public Iterator<byte[]> records() {
-        boolean hasFeed = feed.at().isAfter(Index.ZERO);
+        boolean hasFeed = !feed.streams().isEmpty();
         ByteBuffer first =
                 ByteBuffer.allocate(hasFeed ? NUMBERS_WITH_FEED_BYTES : NUMBERS_BYTES)
                         .put(hasFeed ? VERSION_WITH_FEED : VERSION)
@@ -91,7 +107,7 @@ public record SegmentLayout(
                         .putLong(freedBytes)
                         .putLong(timers.count())
                         .putLong(timers.fromMillis());
-        if (hasFeed) first.putLong(feed.at().value()).putInt(levels.size());
+        if (hasFeed) first.putInt(levels.size());
         return Stream.concat(Stream.of(first.array()), allLevels().stream().map(Level::record))
                 .iterator();
     }
@@ -118,6 +134,11 @@ public record SegmentLayout(
         List<Level> every = allLevels();
         for (int i = every.size() - 1; i >= 0; i--) all.addAll(every.get(i).segments());
         return all;
+    }
+
+    /** Whether it has no later change than that many, and no record after that entry. */
+    public boolean isUpTo(long changes, Index at) {
+        return count <= changes && !feed.at().isAfter(at);
     }
 
     public boolean contains(Segment segment) {

@@ -16,6 +16,9 @@ public interface SegmentStore extends SegmentSource {
     /** The merge has read that segment to its end, and writes others in its place. */
     default void replaced(Segment segment) {}
 
+    /** That whole segment is about to be read, and may stay as it is. */
+    default void searching(Segment segment) {}
+
     /** The merge no longer needs the segments that it has written, except those in these levels. */
     default void keepOnly(List<Level> levels) {}
 }

@@ -16,7 +16,6 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import io.ringfence.protocol.internal.message.Local;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -277,11 +276,8 @@ public final class EntityFiles implements EntityTable.Source {
                         SegmentLayout.EMPTY,
                         current == null ? null : current.layout(),
                         written == null ? null : written.layout());
-        return known.filter(each -> each != null && floor <= each.count() && each.count() <= count)
-                .filter(each -> !each.feed().at().isAfter(at))
-                .max(
-                        Comparator.comparingLong(SegmentLayout::count)
-                                .thenComparing(each -> each.feed().at()))
+        return known.filter(each -> each != null && floor <= each.count() && each.isUpTo(count, at))
+                .max(SegmentLayout.OLDEST_FIRST)
                 .orElseThrow(EntityMap::replaced);
     }
 

@@ -107,8 +107,9 @@ public final class EntityRepair {
         ChunkedSnapshot head = reader.snapshot();
         byte[] first = EntityPages.first(reader);
         EntityTable table = files.current();
-        if (SegmentLayout.startsWith(first)) table = open(head, SegmentLayout.read(first, reader));
-        else if (table == null || !table.snapshot().equals(head)) table = build(first, reader);
+        if (SegmentLayout.startsWith(first)) {
+            table = open(head, SegmentLayout.ofHead(first, reader));
+        } else if (table == null || !table.snapshot().equals(head)) table = build(first, reader);
         files.keeper().sweepLater();
         return new Image<>(table.state(), reader.sessions(), reader.effects());
     }

@@ -2,6 +2,7 @@ package io.ringfence.internal.replica.entity.store;
 
 import io.ringfence.internal.replica.entity.levels.EntityPages;
 import io.ringfence.internal.replica.entity.levels.FeedChanges;
+import io.ringfence.internal.replica.entity.levels.FeedLayout;
 import io.ringfence.internal.replica.entity.levels.FeedWriter;
 import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.levels.Run;
@@ -11,6 +12,7 @@ import io.ringfence.internal.replica.entity.store.SpliceChains.Stored;
 import io.ringfence.internal.replica.state.SnapshotWork;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.persistence.internal.snapshot.SnapshotReader;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.io.IOException;
@@ -37,18 +39,18 @@ public final class EntityWriter {
         try {
             return merged(state, feed, work);
         } catch (StateUnavailable e) {
-            if (!borrowBase(state, work)) throw e;
+            if (!borrowBase(state, feed.at(), work)) throw e;
             return merged(state, feed, work);
         }
     }
 
     /** Continues from a peer's newer segments, if the peers have merged a damaged one away. */
-    private boolean borrowBase(EntityMap state, SnapshotWork work) {
+    private boolean borrowBase(EntityMap state, Index at, SnapshotWork work) {
         EntityTable table = files.current();
         if (table == null || files.repair().unrepaired().isEmpty()) return false;
         try (SegmentKeeper.Hold hold = files.keeper().hold()) {
             Optional<SegmentLayout> base =
-                    files.peers().borrow(table.count(), state.count(), hold, work);
+                    files.peers().borrow(table.layout(), state.count(), at, hold, work);
             base.ifPresent(layout -> files.written(layout, state, work));
             return base.isPresent();
         } catch (IOException e) {
@@ -69,12 +71,13 @@ public final class EntityWriter {
                             state.count(),
                             key -> new Stored(base.count(), base.from(key, draft).valueOf(key)));
             HeapChanges changes = new HeapChanges(chains, base.count());
-            pacer.expect(expectedBytes(base, changes), 0, filesPart());
+            FeedWriter streams = new FeedWriter(sizes, draft, base.feed(), feed);
+            pacer.expect(expectedBytes(base, changes) + streams.expectedBytes(), 0, filesPart());
             SegmentLayout layout =
                     new Merges(sizes, draft)
                             .after(base, changes)
                             .with(state.timers().all())
-                            .with(new FeedWriter(sizes, draft).after(base.feed(), feed));
+                            .with(streams.write());
             draft.finish(layout);
             files.written(layout, state, work);
             return layout.records();
@@ -158,12 +161,20 @@ public final class EntityWriter {
             Iterator<byte[]> pages,
             SnapshotPacer pacer,
             Consumer<SegmentLayout> done) {
-        whole(EntityPages.count(first), EntityPages.entries(pages), pacer, done);
+        whole(EntityPages.count(first), EntityPages.entries(pages), FeedChanges.NONE, pacer, done);
     }
 
-    void whole(long count, Run entries, SnapshotPacer pacer, Consumer<SegmentLayout> done) {
+    void whole(
+            long count,
+            Run entries,
+            FeedChanges feed,
+            SnapshotPacer pacer,
+            Consumer<SegmentLayout> done) {
         try (SnapshotDraft draft = new SnapshotDraft(files, sizes, pacer)) {
-            SegmentLayout layout = new Merges(sizes, draft).whole(count, entries);
+            SegmentLayout layout =
+                    new Merges(sizes, draft)
+                            .whole(count, entries)
+                            .with(new FeedWriter(sizes, draft, FeedLayout.NONE, feed).write());
             draft.finish(layout);
             done.accept(layout);
         }

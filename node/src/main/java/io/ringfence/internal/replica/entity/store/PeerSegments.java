@@ -10,6 +10,7 @@ import io.ringfence.internal.replica.state.SnapshotWork;
 import io.ringfence.persistence.internal.snapshot.ChunkFailure;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
 import io.ringfence.persistence.internal.snapshot.SnapshotReader;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
@@ -54,8 +55,8 @@ final class PeerSegments {
     /** A peer's snapshot in data format 5 or later. */
     private record Listing(ChunkedSnapshot head, SegmentLayout layout, SegmentChunks chunks) {}
 
-    /** Segments that another replica computed, up to that count of changes. */
-    private record Loan(ReplicaId witness, long count) {}
+    /** Segments that another replica computed. */
+    private record Loan(ReplicaId witness, SegmentLayout layout) {}
 
     private final EntityFiles files;
     private final EntityDirectory directory;
@@ -142,7 +143,7 @@ final class PeerSegments {
         SnapshotReader reader = SnapshotReader.ofChunks(chunk -> peer.read(head, chunk), head);
         byte[] first = EntityPages.first(reader);
         if (!SegmentLayout.startsWith(first)) return Optional.empty();
-        SegmentLayout layout = SegmentLayout.read(first, reader);
+        SegmentLayout layout = SegmentLayout.ofHead(first, reader);
         Listing read = new Listing(head, layout, new SegmentChunks(head, layout));
         listings.put(peer.replica(), read);
         return Optional.of(read);
@@ -170,33 +171,40 @@ final class PeerSegments {
     }
 
     /**
-     * Fetches what this replica lacks of a peer's snapshot after the first count of changes, up to
-     * the second one. Merges from there on have the same result as this replica's own.
+     * Fetches what this replica lacks of a peer's snapshot after that layout, up to that count of
+     * changes and that entry. Merges from there on have the same result as this replica's own.
      *
      * @param hold keeps the segments
      */
     Optional<SegmentLayout> borrow(
-            long after, long upTo, SegmentKeeper.Hold hold, SnapshotWork work) throws IOException {
+            SegmentLayout after, long upTo, Index at, SegmentKeeper.Hold hold, SnapshotWork work)
+            throws IOException {
         for (Peer peer : peers.all()) {
             try {
                 Optional<Head> head =
                         peer.newest().filter(each -> peers.isInLog(each.chunks().entryId()));
                 Listing newest = head.flatMap(each -> listing(peer, each)).orElse(null);
-                long count = newest == null ? after : newest.layout().count();
-                if (after < count && count <= upTo && fetchAll(peer, newest, hold, work)) {
-                    loan = Optional.of(new Loan(head.get().witness(), count));
+                SegmentLayout theirs = newest == null ? after : newest.layout();
+                if (isOlder(after, theirs)
+                        && theirs.isUpTo(upTo, at)
+                        && fetchAll(peer, newest, hold, work)) {
+                    loan = Optional.of(new Loan(head.get().witness(), theirs));
                     LOG.warn(
                             "damaged segments were replaced by the newer ones of {}. Check the disk"
                                     + " of {}",
                             peer.replica(),
                             directory.path());
-                    return Optional.of(newest.layout());
+                    return Optional.of(theirs);
                 }
             } catch (ChunkFailure e) {
                 LOG.info("no segments were fetched for {}: {}", directory.path(), e.getMessage());
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean isOlder(SegmentLayout one, SegmentLayout other) {
+        return SegmentLayout.OLDEST_FIRST.compare(one, other) < 0;
     }
 
     private boolean fetchAll(Peer peer, Listing newest, SegmentKeeper.Hold hold, SnapshotWork work)
@@ -217,7 +225,7 @@ final class PeerSegments {
     /** Whose state the next snapshot copies, until the journal has recorded that (ADR 0059). */
     Optional<ReplicaId> lender() {
         EntityTable table = files.current();
-        return loan.filter(each -> table == null || table.count() < each.count())
+        return loan.filter(each -> table == null || isOlder(table.layout(), each.layout()))
                 .map(Loan::witness);
     }
 }

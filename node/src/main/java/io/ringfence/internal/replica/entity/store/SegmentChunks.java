@@ -18,6 +18,7 @@ final class SegmentChunks {
     record Part(Segment segment, int offset, int length) {}
 
     private final int chunkBytes;
+    private final long feedBytes;
     private final List<Segment> segments;
 
     /** The first chunk of each segment, and then the number of all chunks. */
@@ -25,6 +26,7 @@ final class SegmentChunks {
 
     SegmentChunks(ChunkedSnapshot head, SegmentLayout layout) {
         this.chunkBytes = head.chunkBytes();
+        this.feedBytes = layout.feed().bytes();
         this.segments = layout.segments();
         this.starts = new int[segments.size() + 1];
         starts[0] = head.chunks();
@@ -48,8 +50,9 @@ final class SegmentChunks {
     /** Adds the segments to the description of their head. */
     Snapshot addTo(Snapshot head) {
         return head.withSegments(
-                starts[segments.size()] - starts[0],
-                segments.stream().mapToLong(Segment::bytes).sum());
+                        starts[segments.size()] - starts[0],
+                        segments.stream().mapToLong(Segment::bytes).sum())
+                .withFeedBytes(feedBytes);
     }
 
     /** The chunks of the head, and of those segments. */

@@ -54,7 +54,8 @@ final class SegmentScrub {
     /** Called whenever the replica gets a table. */
     void start(EntityTable table) {
         if (started.getAndSet(true)) return;
-        after(Math.min(table.layout().bytes() / BYTES_PER_MILLI_OF_DELAY, PAUSE_MILLIS));
+        long bytes = table.layout().bytes() + table.feed().bytes();
+        after(Math.min(bytes / BYTES_PER_MILLI_OF_DELAY, PAUSE_MILLIS));
     }
 
     private void after(long millis) {

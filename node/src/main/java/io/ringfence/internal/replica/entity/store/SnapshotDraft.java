@@ -68,6 +68,11 @@ final class SnapshotDraft implements SegmentStore, AutoCloseable {
     }
 
     @Override
+    public void searching(Segment segment) {
+        pacer.searching(segment.bytes());
+    }
+
+    @Override
     public void append(byte[] bytes, int length) {
         pacer.writing(length);
         try {

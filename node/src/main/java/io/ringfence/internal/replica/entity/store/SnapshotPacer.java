@@ -79,6 +79,10 @@ final class SnapshotPacer implements AutoCloseable {
         pause(bytes / 2);
     }
 
+    void searching(int bytes) {
+        advance(bytes);
+    }
+
     void published(int bytes) {
         advance(bytes);
     }

@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica.entity.store;
 
+import io.ringfence.internal.replica.entity.levels.FeedChanges;
 import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.levels.Segment;
@@ -54,8 +55,8 @@ public final class StoppedEntities implements AutoCloseable {
         verify(head);
     }
 
-    /** Writes the entries as segments. Returns the state's records in its snapshot. */
-    public Iterator<byte[]> write(EntityBackup.Entries entries) {
+    /** Writes the entries and the feed as segments. Returns the state's records in its snapshot. */
+    public Iterator<byte[]> write(EntityBackup.Entries entries, FeedChanges feed) {
         AtomicReference<SegmentLayout.Timers> timers =
                 new AtomicReference<>(SegmentLayout.Timers.NONE);
         Run counted =
@@ -75,7 +76,8 @@ public final class StoppedEntities implements AutoCloseable {
                                     return true;
                                 });
         AtomicReference<SegmentLayout> layout = new AtomicReference<>();
-        files.writer().whole(entries.count(), counted, SnapshotPacer.unlimited(), layout::set);
+        files.writer()
+                .whole(entries.count(), counted, feed, SnapshotPacer.unlimited(), layout::set);
         return layout.get().with(timers.get()).records();
     }
 

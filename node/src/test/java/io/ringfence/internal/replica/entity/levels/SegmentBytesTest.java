@@ -4,11 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.persistence.internal.snapshot.RecordStream;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.FeedStream;
+import io.ringfence.protocol.internal.effects.Metadata;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -64,6 +72,72 @@ class SegmentBytesTest {
                                 + "0000000e0000001000000002"
                                 + "00036b2f6100046b2fc3a9");
         assertThat(read.records()).toIterable().containsExactlyElementsOf(records);
+    }
+
+    /** The bodies are opaque, so these bytes do not depend on the encoding of events. */
+    @Test
+    void aSegmentOfTheFeedAndItsHeadKeepTheirBytes() {
+        EventId id = new EventId(EntryId.of(2, 5), 1);
+        EventId later = new EventId(EntryId.of(2, 9), 0);
+        OutboxEvent event =
+                new OutboxEvent(
+                        id,
+                        300,
+                        Payload.wrap(new byte[] {1, 2}),
+                        7,
+                        Metadata.ofPairs(List.of("k", "v")));
+        List<FeedRecord> added =
+                List.of(
+                        new FeedRecord(event, 4, 200),
+                        new FeedRecord(event.at(later, 300), 6, 400));
+        FeedStream stream = new FeedStream("events.k", 3, EventId.ZERO, later, 7, 500);
+        FeedChanges changes =
+                new FeedChanges() {
+                    @Override
+                    public List<FeedStream> streams() {
+                        return List.of(stream);
+                    }
+
+                    @Override
+                    public Iterator<FeedRecord> added(FeedStream any, Index covered) {
+                        return added.iterator();
+                    }
+                };
+
+        SegmentLayout layout =
+                SegmentLayout.EMPTY.with(
+                        new FeedWriter(Merges.Sizes.FORMAT, replica, FeedLayout.NONE, changes)
+                                .write());
+        List<byte[]> records = new ArrayList<>();
+        layout.records().forEachRemaining(records::add);
+        SegmentLayout read = SegmentLayout.read(records.get(0), records.listIterator(1));
+
+        assertThat(layout.segments())
+                .map(replica::bytesOf)
+                .map(HEX::formatHex)
+                .containsExactly(
+                        "14150000000000000002000000000000000500000001"
+                                + "04c801ac0207000000000000000002016b01760102"
+                                + "14290000000000000002000000000000000900000000"
+                                + "069003ac020700000000000000"
+                                + "140000000000000002000000000000000500000001"
+                                + "02016b01760102"
+                                + "000000010000006abe82b45000000000");
+        assertThat(records)
+                .map(HEX::formatHex)
+                .containsExactly(
+                        "03"
+                                + "000000000000000000000000000000000000000000000000"
+                                + "00000000000000007fffffffffffffff"
+                                + "00000001",
+                        "0000",
+                        "000400000003"
+                                + "000030000000000480010002e855c51126a2e8f1"
+                                + "0000006a0000001000000002"
+                                + "00140000000000000002000000000000000500000001"
+                                + "00140000000000000002000000000000000900000000");
+        assertThat(read.records()).toIterable().containsExactlyElementsOf(records);
+        assertThat(read.feed().after(stream, EventId.ZERO, replica)).toIterable().isEqualTo(added);
     }
 
     /** The smaller sizes reach several levels. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.FeedChanges;
 import io.ringfence.persistence.internal.snapshot.BackupHeader;
 import io.ringfence.persistence.internal.snapshot.BackupRecords;
 import io.ringfence.persistence.internal.snapshot.ChunkFailure;
@@ -163,7 +164,7 @@ class EntityBackupTest {
                 target.newest =
                         target.write(
                                 format == 5
-                                        ? stopped.write(own)
+                                        ? stopped.write(own, FeedChanges.NONE)
                                         : EntityPages.records(own.count(), own.run()));
 
                 assertThat(stopped.complete(described(target.newest)).segmented())

@@ -136,6 +136,18 @@ public final class StoredReplica implements AutoCloseable {
         return head;
     }
 
+    /** A snapshot with a feed, at that entry. */
+    ChunkedSnapshot prepare(EntryId at, EntityMap state, PendingEffects effects, FeedChanges feed) {
+        SnapshotRecords records =
+                new SnapshotRecords(
+                        Sessions.NONE,
+                        effects,
+                        files.writer().records(state, feed, SnapshotWork.NONE));
+        ChunkedSnapshot head = SnapshotWriter.write(store, at, records, Runnable::run).join();
+        files.writer().verify(state, SnapshotReader.of(store, head), SnapshotWork.NONE);
+        return head;
+    }
+
     /** The journal names that snapshot. */
     void record(ChunkedSnapshot head) {
         newest = head;
