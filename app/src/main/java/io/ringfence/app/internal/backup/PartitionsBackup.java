@@ -100,7 +100,8 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
             freeze.get().keepFor(set);
         } else {
             throw new IOException(
-                    "messages were still in flight, or a release or the freeze has changed");
+                    "messages or events were still in flight, or a release, a consumer or the"
+                            + " freeze has changed");
         }
     }
 

@@ -5,6 +5,7 @@ import io.ringfence.app.internal.backup.BackupSet;
 import io.ringfence.app.internal.backup.FrozenBackup;
 import io.ringfence.app.internal.support.Console;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.internal.replica.entity.DividedFeed;
 import io.ringfence.internal.replica.entity.store.EntityBackup;
 import io.ringfence.persistence.internal.snapshot.BackupHeader;
 import io.ringfence.persistence.internal.snapshot.BackupRecords;
@@ -28,8 +29,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Streams the entities and timers of one new partition from a frozen backup into a stopped node
- * (ADR 0076). It needs none of the application's classes.
+ * Streams the entities, timers and kept events of one new partition from a frozen backup into a
+ * stopped node (ADR 0076). It needs none of the application's classes.
  */
 final class Repartition implements AutoCloseable {
     private static final int MEGABYTE = 1_000_000;
@@ -68,7 +69,12 @@ final class Repartition implements AutoCloseable {
         LogPosition first = Handover.start(backup.positions(), System.currentTimeMillis());
         try {
             List<EntityBackup.Entries> states = new ArrayList<>();
-            for (int source : sources().toArray()) states.add(open(source));
+            List<DividedFeed.Former> feeds = new ArrayList<>();
+            for (int source : sources().toArray()) {
+                EntityBackup.Entries entries = open(source);
+                states.add(entries);
+                feeds.add(new DividedFeed.Former(backup.feeds().get(source), entries.feed()));
+            }
             PendingEffects effects =
                     Handover.positions(
                             timers, backup.written(), target.number(), target.count(), first.id());
@@ -77,7 +83,12 @@ final class Repartition implements AutoCloseable {
                     backup.headers().get(0),
                     first,
                     effects,
-                    EntityBackup.merge(states, this::owns));
+                    EntityBackup.merge(states, this::owns),
+                    new DividedFeed(
+                            Handover.consumers(backup.feeds(), first.id()),
+                            feeds,
+                            this::owns,
+                            first.id()));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -1,8 +1,8 @@
 package io.ringfence.app.internal.recovery;
 
 import io.ringfence.internal.legacy.OldFormats;
+import io.ringfence.internal.replica.entity.DividedFeed;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
-import io.ringfence.internal.replica.entity.levels.FeedChanges;
 import io.ringfence.internal.replica.entity.store.EntityBackup;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.internal.replica.entity.store.StoppedEntities;
@@ -47,13 +47,18 @@ final class Restoration implements AutoCloseable {
 
     /** Writes a new snapshot of entities without sessions, and reads it back. */
     Snapshot write(
-            LogPosition at, Digest chain, PendingEffects effects, EntityBackup.Entries entries) {
+            LogPosition at,
+            Digest chain,
+            PendingEffects effects,
+            EntityBackup.Entries entries,
+            DividedFeed feed) {
         // The first start converts a snapshot of an old data format.
         Iterator<byte[]> state =
                 OldFormats.include(at.format())
                         ? EntityPages.records(entries.count(), entries.run())
-                        : entities.write(entries, FeedChanges.NONE);
-        SnapshotRecords records = new SnapshotRecords(Sessions.NONE, effects, state);
+                        : entities.write(entries, feed);
+        SnapshotRecords records =
+                new SnapshotRecords(Sessions.NONE, effects.with(feed.written()), state);
         return entities.complete(write(at, chain, records));
     }
 

@@ -8,6 +8,7 @@ import io.ringfence.internal.node.partition.RestoredGroups;
 import io.ringfence.internal.node.partition.StoredPartitions;
 import io.ringfence.internal.node.partition.StoredTable;
 import io.ringfence.internal.replica.core.StoppedReplica;
+import io.ringfence.internal.replica.entity.DividedFeed;
 import io.ringfence.internal.replica.entity.store.EntityBackup;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.persistence.DataDirectory;
@@ -496,11 +497,12 @@ public final class StoppedNode implements AutoCloseable {
             BackupHeader former,
             LogPosition first,
             PendingEffects effects,
-            EntityBackup.Entries entries) {
+            EntityBackup.Entries entries,
+            DividedFeed feed) {
         restore(
                 group,
                 former,
-                into -> into.write(first, former.snapshot().chain(), effects, entries));
+                into -> into.write(first, former.snapshot().chain(), effects, entries, feed));
     }
 
     private void restore(

@@ -74,6 +74,11 @@ public final class FeedEntries {
         return bytes;
     }
 
+    /** About what a record with that event takes in a segment. */
+    static int sizeBytes(OutboxEvent event) {
+        return RECORD_BYTES + event.event().size() + event.metadata().sizeBytes() / 2;
+    }
+
     /** The records that the entry adds to that stream. */
     public static List<FeedRecord> records(Entry entry, FeedStream stream) {
         if (!(entry.content() instanceof Content.Decided content)) return List.of();

@@ -1,8 +1,12 @@
 package io.ringfence.protocol.internal.partition;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedConsumer;
+import io.ringfence.protocol.internal.effects.FeedStream;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.log.LogPosition;
 import io.ringfence.protocol.internal.replica.GroupRecovery;
@@ -11,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * What a partition inherits from the frozen partitions of a backup, beside entities and timers (ADR
@@ -71,6 +76,58 @@ public record Handover(SortedMap<Integer, EventId> retired) {
             }
         }
         return all;
+    }
+
+    /**
+     * The consumers of each new partition. A retention starts before all kept events, and every
+     * other consumer after them.
+     */
+    public static SortedMap<String, FeedConsumer> consumers(List<Feed> former, EntryId first) {
+        SortedMap<String, FeedConsumer> all = new TreeMap<>();
+        for (Feed feed : former) {
+            feed.consumers()
+                    .forEach(
+                            (name, each) ->
+                                    all.put(
+                                            name,
+                                            joined(all.getOrDefault(name, each), each, first)));
+        }
+        return all;
+    }
+
+    private static FeedConsumer joined(FeedConsumer one, FeedConsumer other, EntryId first) {
+        long retentionMillis = Math.max(one.retentionMillis(), other.retentionMillis());
+        return new FeedConsumer(
+                Stream.concat(one.streams().stream(), other.streams().stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                retentionMillis > 0 ? EventId.ZERO : EventId.before(first),
+                Index.ZERO,
+                EntryId.ZERO,
+                EventId.ZERO,
+                retentionMillis);
+    }
+
+    /**
+     * Whether the {@link #consumers} would skip nothing. A consumer that only some partitions have
+     * has not read the kept events of the others.
+     */
+    public static boolean isDrained(List<Feed> former) {
+        for (var each : consumers(former, EntryId.ZERO).entrySet()) {
+            if (each.getValue().retentionMillis() > 0) continue;
+            for (Feed feed : former) {
+                for (FeedStream stream : feed.streamsOf(each.getValue())) {
+                    EventId read =
+                            feed.consumer(each.getKey())
+                                    .filter(own -> own.streams().contains(stream.name()))
+                                    .map(FeedConsumer::position)
+                                    .orElse(EventId.ZERO);
+                    if (stream.hasAfter(read)) return false;
+                }
+            }
+        }
+        return true;
     }
 
     private static int numberOf(String retired) {

@@ -7,9 +7,12 @@ import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedChange;
 import io.ringfence.protocol.internal.effects.Freeze;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
+import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.log.LogPosition;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +70,34 @@ class HandoverTest {
         assertThat(frozen.nextTimerMillis()).isEqualTo(Long.MAX_VALUE);
         assertThat(after(frozen, 6, Freeze.end(EntryId.of(1, 4)))).isEqualTo(frozen);
         assertThat(after(frozen, 6, Freeze.end(EntryId.of(1, 5)))).isEqualTo(running);
+    }
+
+    @Test
+    void onlyKeptEventsMayWaitAndEachConsumerMustHavePassedThemInAllPartitions() {
+        EntryId last = EntryId.of(1, 2);
+        Subscription reader = Subscription.toEvents("rows", List.of("k"), true);
+        PendingEffects kept =
+                PendingEffects.NONE.after(
+                        last,
+                        new FeedChange(
+                                List.of(Subscription.keeping("k", 9)),
+                                1,
+                                List.of(new FeedChange.Append(0, 0, 0, 1, 60))));
+        PendingEffects waiting =
+                kept.after(EntryId.of(1, 3), new FeedChange(List.of(reader), 0, List.of()));
+        PendingEffects passed =
+                after(waiting, 4, new Acknowledgement("rows", new EventId(last, 0)));
+        PendingEffects rewound =
+                after(
+                        passed,
+                        5,
+                        Acknowledgement.of(Acknowledgement.Kind.REWIND, "rows", EventId.ZERO));
+
+        assertThat(Handover.isDrained(List.of(kept.feed(), Feed.NONE))).isTrue();
+        assertThat(Handover.isDrained(List.of(passed.feed(), Feed.NONE))).isTrue();
+        for (PendingEffects other : List.of(kept, waiting, rewound)) {
+            assertThat(Handover.isDrained(List.of(passed.feed(), other.feed()))).isFalse();
+        }
     }
 
     private static PendingEffects after(PendingEffects before, long index, Acknowledgement change) {

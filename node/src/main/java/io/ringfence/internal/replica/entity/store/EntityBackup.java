@@ -4,6 +4,7 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.levels.Cursor;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.FeedRecord;
 import io.ringfence.internal.replica.entity.levels.MergedRuns;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.levels.Segment;
@@ -12,6 +13,7 @@ import io.ringfence.internal.replica.entity.levels.SegmentSource;
 import io.ringfence.persistence.internal.snapshot.BackupHeader;
 import io.ringfence.persistence.internal.snapshot.BackupRecords;
 import io.ringfence.persistence.internal.snapshot.RecordStream;
+import io.ringfence.protocol.internal.effects.FeedStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,11 +21,13 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.security.DigestInputStream;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -69,8 +73,13 @@ public final class EntityBackup {
      * The entries of one backup, without deletions.
      *
      * @param count of the changes that led to them
+     * @param feed reads the records of one of its streams
      */
-    public record Entries(long count, Run run) {}
+    public record Entries(long count, Run run, Function<FeedStream, Iterator<FeedRecord>> feed) {
+        Entries(long count, Run run) {
+            this(count, run, any -> Collections.emptyIterator());
+        }
+    }
 
     /**
      * @param records those of the snapshot's state
@@ -99,7 +108,10 @@ public final class EntityBackup {
                     file.readFully(into, 0, length);
                     progress.accept(length);
                 };
-        return new Entries(layout.count(), layout.from(Frames.NONE, source).withoutDeletions());
+        return new Entries(
+                layout.count(),
+                layout.from(Frames.NONE, source).withoutDeletions(),
+                stream -> layout.feed().after(stream, stream.floor(), source));
     }
 
     /** The entities with the wanted ids, and their timers. No id is in two of the backups. */
