@@ -9,6 +9,7 @@ import io.ringfence.app.internal.support.Exit;
 import io.ringfence.app.internal.support.Table;
 import io.ringfence.internal.client.Deadline;
 import io.ringfence.protocol.internal.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Streams;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,6 +115,7 @@ public final class GroupFreeze implements AutoCloseable {
         List<String> left = new ArrayList<>();
         long events =
                 OutboxCommands.select(outboxes, false).stream()
+                        .filter(each -> !isRetention(each))
                         .mapToLong(each -> each.path("events").asLong())
                         .sum();
         if (events > 0) left.add("%,d messages and events are left".formatted(events));
@@ -123,6 +125,11 @@ public final class GroupFreeze implements AutoCloseable {
             }
         }
         return left;
+    }
+
+    /** Kept events move to the new partitions. */
+    private static boolean isRetention(JsonNode outbox) {
+        return outbox.path("name").asText().startsWith(Streams.KEPT);
     }
 
     /** Waits until all partitions answer, and {@code pending} finds nothing in their outboxes. */
@@ -176,7 +183,7 @@ public final class GroupFreeze implements AutoCloseable {
         reasons.addAll(OutboxCommands.problems(outboxes.path("outboxes")));
         for (JsonNode each : outboxes.path("outboxes")) {
             long events = each.path("events").asLong();
-            if (events == 0) continue;
+            if (events == 0 || isRetention(each)) continue;
             reasons.add(
                     each.has("table")
                             ? OutboxCommands.lag(each)

@@ -71,11 +71,16 @@ final class LeaderGrowth {
         timers = before.timerRefusalOfMessages(decided.effects(), after.effects());
         if (timers.isPresent() && growth.get() == Growth.GROWS) return timers;
         if (decided.events().isEmpty()) {
-            return refusal(step, () -> ofCommand(growth.get(), before, drained));
+            return refusal(step, () -> ofCommand(step, growth.get(), before, drained));
         }
         return refusal(
                 step,
-                () -> ofCommand(ofUpdate(step, growth.get(), before, command), before, drained));
+                () ->
+                        ofCommand(
+                                step,
+                                ofUpdate(step, growth.get(), before, command),
+                                before,
+                                drained));
     }
 
     /** A command that is declared to add nothing passes also on a full disk. */
@@ -107,9 +112,16 @@ final class LeaderGrowth {
         return rules.growthOfMessage(addedBytes > 0 ? Growth.GROWS : growth);
     }
 
-    /** If messages have overfilled an outbox, its handler's commands are what frees the heap. */
-    private Growth ofCommand(Growth growth, DecidingState<?> before, String drained) {
-        boolean frees = before.machine().limits().isOverfilled(before.effects().outbox(drained));
+    /**
+     * If messages have overfilled an outbox, its handler's commands are what frees the heap. Those
+     * of a consumer of the feed free the disk.
+     */
+    private Growth ofCommand(
+            LeaderStep step, Growth growth, DecidingState<?> before, String drained) {
+        boolean frees =
+                before.machine().limits().isOverfilled(before.effects().outbox(drained))
+                        || (before.effects().feed().consumer(drained).isPresent()
+                                && GroupHeap.of(step.state()).reading().disk().isPresent());
         return frees ? rules.growthOfMessage(growth) : growth;
     }
 

@@ -13,6 +13,7 @@ import io.ringfence.protocol.internal.effects.FeedChange;
 import io.ringfence.protocol.internal.effects.FeedConsumer;
 import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.FeedStream;
+import io.ringfence.protocol.internal.effects.Freeze;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.OutboxQueue;
 import io.ringfence.protocol.internal.effects.Streams;
@@ -165,6 +166,10 @@ public record FeedRules<S>(DecidingState<S> ahead) {
         if (!ahead.refreshed().machine().demand().isActive()) {
             return Optional.of(
                     "this needs a group of entities, and data format 6: upgrade all nodes");
+        }
+        // The group that is restored from a frozen backup would lack the change.
+        if ((a.kind() == Kind.ERASE || a.kind() == Kind.REWIND) && ahead.effects().isFrozen()) {
+            return Optional.of(Freeze.REASON);
         }
         if (a.kind() == Kind.ERASE || a.kind() == Kind.TAKE) return Optional.empty();
         Optional<FeedConsumer> consumer = feed().consumer(a.outbox());

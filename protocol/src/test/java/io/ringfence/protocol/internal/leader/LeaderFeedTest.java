@@ -13,6 +13,7 @@ import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.effects.FeedConsumer;
 import io.ringfence.protocol.internal.effects.FeedDemand;
+import io.ringfence.protocol.internal.effects.Freeze;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.PendingEffects;
@@ -172,6 +173,15 @@ class LeaderFeedTest {
         for (Kind kind : List.of(Kind.TAKE, Kind.REWIND, Kind.REMOVE, Kind.ERASE)) {
             assertInvalid(send(kind, "all", EventId.ZERO), "data format 6");
         }
+    }
+
+    @Test
+    void aFrozenPartitionTakesNoRewindAndNoErasure() {
+        declared = List.of(ALL, Subscription.keeping("cart", 1));
+        group.send(Freeze.START);
+
+        assertInvalid(send(Kind.REWIND, "all", EventId.ZERO), "ringfence unfreeze");
+        assertInvalid(send(Kind.ERASE, "", EventId.ZERO), "ringfence unfreeze");
     }
 
     @Test
