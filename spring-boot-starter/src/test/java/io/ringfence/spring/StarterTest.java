@@ -30,6 +30,7 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -552,13 +553,16 @@ class StarterTest {
                                 Set.of(),
                                 (found, retired) -> found),
                         List.of(
-                                new Published<>(
-                                        EntryId.of(1, 1),
+                                new PositionedTarget.Placed<>(
+                                        new EventId(EntryId.of(1, 1), 0),
                                         0,
-                                        Instant.EPOCH,
-                                        "event",
-                                        "",
-                                        Map.of())));
+                                        new Published<>(
+                                                EntryId.of(1, 1),
+                                                0,
+                                                Instant.EPOCH,
+                                                "event",
+                                                "",
+                                                Map.of()))));
     }
 
     @Test

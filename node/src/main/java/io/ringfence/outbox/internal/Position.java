@@ -15,4 +15,14 @@ public record Position(EventId event, long timeMillis, Optional<UUID> owner) {
     public boolean isInitial() {
         return event.equals(EventId.ZERO);
     }
+
+    /** Whether that group wrote the position. The second half of an owner may count rewinds. */
+    public boolean isOf(UUID group) {
+        return isOf(owner, group);
+    }
+
+    static boolean isOf(Optional<UUID> owner, UUID group) {
+        return owner.filter(id -> id.getMostSignificantBits() == group.getMostSignificantBits())
+                .isPresent();
+    }
 }

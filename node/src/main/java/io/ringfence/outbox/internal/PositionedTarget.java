@@ -20,7 +20,8 @@ public interface PositionedTarget<P> {
     /**
      * One transaction.
      *
-     * @param owner differs between groups of the same name, and after a restore
+     * @param owner differs between groups of the same name, and after a restore. See {@link
+     *     Position#isOf}
      * @param restored whether the group had another owner before
      * @param epoch with {@code number}, higher for each later attempt of the same owner
      * @param retired other groups, whose positions are read while this one has another owner
@@ -38,11 +39,16 @@ public interface PositionedTarget<P> {
             BiFunction<Position, Map<String, EventId>, Position> resume) {}
 
     /**
+     * An event with its place in the outbox, which is not always the id that it was published with.
+     */
+    record Placed<P>(EventId id, long timeMillis, P event) {}
+
+    /**
      * Writes the events that follow the position. Without events it only checks the position.
      *
      * @return the position, which is durable
      */
-    Position write(Attempt attempt, List<P> events) throws SQLException;
+    Position write(Attempt attempt, List<Placed<P>> events) throws SQLException;
 
     /** The same target, whose transactions a framework begins and ends. */
     PositionedTarget<P> in(Function<DataSource, Transactions> transactions);

@@ -94,15 +94,18 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
                         SqlTimeouts.DEFAULT.statement(),
                         Set.of(),
                         (found, retired) -> found),
-                events);
+                events.stream()
+                        .map(each -> new Placed<>(id(each), each.time().toEpochMilli(), each))
+                        .toList());
     }
 
     @Override
-    public Position write(Attempt attempt, List<Published<E>> events) throws SQLException {
+    public Position write(Attempt attempt, List<Placed<Published<E>>> events) throws SQLException {
         return PoolShare.run(target, "outbox " + outbox, () -> inTurn(attempt, events));
     }
 
-    private Position inTurn(Attempt attempt, List<Published<E>> events) throws SQLException {
+    private Position inTurn(Attempt attempt, List<Placed<Published<E>>> events)
+            throws SQLException {
         SqlTimeouts timeouts = new SqlTimeouts(attempt.statementTimeout());
         String row = attempt.group() + "/" + outbox;
         boolean first = !prepared.containsKey(row);
@@ -138,7 +141,7 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
         String named = "SELECT FROM " + table + " WHERE name = " + SCHEMA_ROW;
         if (Sql.finds(sql, named, row)) return Owner.THIS;
         Optional<UUID> owner = owner(sql, table, row);
-        if (owner.equals(Optional.of(attempt.owner()))) return Owner.THIS;
+        if (Position.isOf(owner, attempt.owner())) return Owner.THIS;
         return owner.isEmpty() || attempt.restored() ? Owner.UNKNOWN : Owner.OTHER;
     }
 
@@ -154,17 +157,19 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
         return new SqlTarget<>(outbox, target, other, transactions);
     }
 
-    private Position write(Connection sql, RowLock lock, Attempt attempt, List<Published<E>> events)
+    private Position write(
+            Connection sql, RowLock lock, Attempt attempt, List<Placed<Published<E>>> events)
             throws SQLException {
         String table = lock.table().table();
         String row = lock.row();
         Position found = lock.acquire(sql, locking -> lock(locking, table, row));
         Position next = attempt.resume().apply(found, retired(sql, table, attempt, found));
-        List<Published<E>> fresh = after(next, row, events);
+        List<Placed<Published<E>>> fresh = after(next, row, events);
         if (!fresh.isEmpty()) {
-            HandlerTransaction.run(sql, lent -> handler.handle(lent, fresh));
-            Published<E> last = fresh.get(fresh.size() - 1);
-            next = new Position(id(last), last.time().toEpochMilli(), next.owner());
+            List<Published<E>> batch = fresh.stream().map(Placed::event).toList();
+            HandlerTransaction.run(sql, lent -> handler.handle(lent, batch));
+            Placed<?> last = fresh.get(fresh.size() - 1);
+            next = new Position(last.id(), last.timeMillis(), next.owner());
         }
         if (!next.equals(found)) advance(sql, table, row, next);
         if (!next.owner().equals(found.owner())) claim(sql, table, row, next.owner().orElseThrow());
@@ -173,7 +178,7 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
 
     private Map<String, EventId> retired(
             Connection sql, String table, Attempt attempt, Position own) throws SQLException {
-        if (own.owner().equals(Optional.of(attempt.owner()))) return Map.of();
+        if (own.isOf(attempt.owner())) return Map.of();
         Map<String, EventId> all = new TreeMap<>();
         for (String group : attempt.retired()) {
             String row = group + "/" + outbox;
@@ -189,20 +194,19 @@ public final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTar
         return new EventId(EntryId.of(row.getLong(1), row.getLong(2)), row.getInt(3));
     }
 
-    private List<Published<E>> after(Position written, String row, List<Published<E>> events)
+    private static <P> List<Placed<P>> after(Position written, String row, List<Placed<P>> events)
             throws SQLException {
-        for (Published<E> each : events) {
+        for (Placed<P> each : events) {
             // Within one log, an earlier event never has a later time.
-            if (!id(each).isAfter(written.event())
-                    && each.time().toEpochMilli() > written.timeMillis()) {
+            if (!each.id().isAfter(written.event()) && each.timeMillis() > written.timeMillis()) {
                 throw new SQLException(
                         ("the row '%s' of %s is at event %s, but the newer event %s comes before"
                                         + " it: another group of this name wrote the row. Rebuild"
                                         + " the read model, and delete the row")
-                                .formatted(row, TABLE, written.event(), id(each)));
+                                .formatted(row, TABLE, written.event(), each.id()));
             }
         }
-        return events.stream().filter(each -> id(each).isAfter(written.event())).toList();
+        return events.stream().filter(each -> each.id().isAfter(written.event())).toList();
     }
 
     private static EventId id(Published<?> event) {

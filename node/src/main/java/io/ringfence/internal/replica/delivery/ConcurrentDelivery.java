@@ -17,20 +17,25 @@ import io.ringfence.protocol.internal.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.internal.effects.Backoff;
 import io.ringfence.protocol.internal.effects.DeadLetter;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.FeedConsumer;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.OutboxQueue;
+import io.ringfence.protocol.internal.effects.PendingEffects;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers an outbox by its {@link DeliveryPolicy}, for one epoch (ADR 0065). The thread that calls
- * {@link #run} makes all decisions; other threads call the handler, and post their results.
+ * Delivers an outbox by its {@link DeliveryPolicy}, for one epoch or until a rewind (ADR 0065). The
+ * thread that calls {@link #run} makes all decisions; other threads call the handler, and post
+ * their results.
  *
  * <p>A key is free only once the acknowledgement of its event is committed. Otherwise the next
  * leader could repeat an event after its successor, and not repeat the successor.
@@ -57,7 +62,16 @@ final class ConcurrentDelivery<E, C> {
     private final ThreadLocal<HandlerCalls> calls;
     private final Deliveries deliveries = new Deliveries();
     private final long startNanos = System.nanoTime();
-    private EventId added = EventId.ZERO;
+    private final WaitingEvents waiting;
+    private final HeapWindow window;
+
+    /** The last report about an event. */
+    private String reported = "";
+
+    private int reportedFailures;
+
+    /** Why the status says that no further event is taken from the feed. */
+    private Optional<String> blocked = Optional.empty();
 
     /** An event whose key only a later release can tell. No event passes it while it waits. */
     private EventId barrier = EventId.ZERO;
@@ -67,11 +81,20 @@ final class ConcurrentDelivery<E, C> {
     private long loggedNanos = -LOG_EVERY_NANOS;
 
     @SuppressWarnings("ThreadLocalUsage") // its threads belong to this instance
-    ConcurrentDelivery(HandlerCodec<E, C> codec, Outbox.Each<E, C> outbox, DeliveryRun run) {
+    ConcurrentDelivery(
+            HandlerCodec<E, C> codec,
+            Outbox.Each<E, C> outbox,
+            DeliveryRun run,
+            WaitingEvents waiting) {
         this.codec = codec;
         this.outbox = outbox;
         this.policy = outbox.handler().policy().orElseThrow();
         this.run = run;
+        this.waiting = waiting;
+        Predicate<E> taking = EntityOutboxes.taking(outbox);
+        this.window =
+                new HeapWindow(
+                        codec.shared(), outbox.name(), run, waiting, event -> isOwn(taking, event));
         this.effects = codec.shared().effects();
         this.calls = ThreadLocal.withInitial(() -> new HandlerCalls(codec.shared(), outbox.name()));
         int threads = policy.concurrency();
@@ -104,7 +127,7 @@ final class ConcurrentDelivery<E, C> {
 
     void run(Leadership leadership) throws InterruptedException {
         try {
-            while (leadership.isActive()) step();
+            while (leadership.isActive() && waiting.isCurrent()) step();
         } finally {
             callers.shutdownNow();
             // The next run must know which of these calls are stuck.
@@ -115,14 +138,10 @@ final class ConcurrentDelivery<E, C> {
 
     @SuppressWarnings("ReferenceEquality") // an unchanged outbox is the same object
     private void step() throws InterruptedException {
-        OutboxQueue queue = queue();
-        for (OutboxEvent each : queue.eventsAfter(added)) {
-            if (queue.contains(barrier)) break;
-            deliveries.add(each, keyOf(each));
-            added = each.id();
-        }
+        PendingEffects now = effects.pending();
+        OutboxQueue queue = now.outbox(outbox.name());
+        window.offer(now, event -> add(queue, event));
         deliveries.removeBefore(queue.oldest().map(OutboxEvent::id));
-        if (!deliveries.isFailing()) effects.succeeded(outbox.name());
         int callsMax = callsMax();
         while (maySend()) {
             boolean mayCall = calling < callsMax && deliveries.heldBytes() < heldBytesMax();
@@ -130,9 +149,65 @@ final class ConcurrentDelivery<E, C> {
             if (next.isEmpty()) break;
             attempt(next.get());
         }
+        // The window grows only while callers find no event that may be attempted.
+        boolean starves = !deliveries.hasReady() && calling + uncommitted < callsMax;
+        boolean wantsMore = starves || deliveries.size() < HeapWindow.TAKEN_MAX;
+        boolean takes = wantsMore && !queue.contains(barrier) && window.roomBytes(now) > 0;
+        if (takes && window.mayTake(now)) window.take();
+        reportWindow(now);
         long waitNanos = maySend() ? deliveries.nextDueNanos() - nowNanos() : Long.MAX_VALUE;
-        Duration atMost = callsMax < policy.concurrency() ? CHECK : IDLE;
-        run.await(() -> queue() != queue, Duration.ofNanos(Math.min(waitNanos, atMost.toNanos())));
+        boolean polls = callsMax < policy.concurrency() || window.isPaused() || blocked.isPresent();
+        run.await(
+                () ->
+                        queue() != queue
+                                || isMoved(now)
+                                || (takes && window.mayTake(effects.pending()))
+                                || !waiting.isCurrent(),
+                Duration.ofNanos(Math.min(waitNanos, (polls ? CHECK : IDLE).toNanos())));
+    }
+
+    /** Whether the position in the feed has changed since that state. */
+    private boolean isMoved(PendingEffects before) {
+        return !position(before).equals(position(effects.pending()));
+    }
+
+    private Optional<EventId> position(PendingEffects state) {
+        return state.feed().consumer(outbox.name()).map(FeedConsumer::position);
+    }
+
+    private boolean add(OutboxQueue queue, OutboxEvent event) {
+        if (queue.contains(barrier)) return false;
+        deliveries.add(event, keyOf(event));
+        return true;
+    }
+
+    /** An event that cannot be decoded is taken, and fails in its attempt. */
+    private boolean isOwn(Predicate<E> taking, OutboxEvent event) {
+        try {
+            return taking.test(codec.decode(event));
+        } catch (Throwable e) {
+            return true;
+        }
+    }
+
+    /** A heap that is full of events on their way is no failure. */
+    private void reportWindow(PendingEffects now) {
+        boolean failing = deliveries.isFailing();
+        Optional<String> before = blocked;
+        OutboxQueue queue = now.outbox(outbox.name());
+        boolean rests =
+                deliveries.size() == 0 && (queue.size() == 0 || !queue.deadLetters().isEmpty());
+        blocked = failing || rests ? window.whyBlocked(now) : Optional.empty();
+        if (!failing) reported = "";
+        if (!failing && blocked.isEmpty()) effects.succeeded(outbox.name());
+        else if (!blocked.equals(before)) publishReport();
+    }
+
+    private void publishReport() {
+        String text =
+                blocked.map(why -> reported.isEmpty() ? why : reported + "; " + why)
+                        .orElse(reported);
+        effects.failed(outbox.name(), Math.max(1, reportedFailures), text);
     }
 
     private boolean maySend() {
@@ -219,7 +294,9 @@ final class ConcurrentDelivery<E, C> {
     private void send(Delivery delivery) {
         uncommitted++;
         run.then(
-                run.acknowledge(delivery.acknowledgement.orElseThrow(), delivery.command),
+                run.acknowledge(
+                        waiting.untilRewind(delivery.acknowledgement.orElseThrow(), List.of()),
+                        delivery.command),
                 outcome -> sent(delivery, outcome));
     }
 
@@ -260,7 +337,9 @@ final class ConcurrentDelivery<E, C> {
                             + (" bytes: the limit is " + heldBytesMax() + " bytes (")
                             + (Settings.BUDGET + ")");
         }
-        effects.failed(outbox.name(), Math.max(1, delivery.failures), text);
+        reported = text;
+        reportedFailures = delivery.failures;
+        publishReport();
     }
 
     /** {@code thrown} is null if the handler has returned. */

@@ -59,7 +59,7 @@ final class Deliveries {
     private int failing;
     private long heldBytes;
 
-    /** Events are added in the order of their ids. */
+    /** The events of one key are delivered in the order in which they are added. */
     void add(OutboxEvent event, Object key) {
         Delivery delivery = new Delivery(event, key);
         all.put(event.id(), delivery);
@@ -84,6 +84,15 @@ final class Deliveries {
         if (next == null && mayCall) next = ready.pollFirst();
         if (next != null) next.busy = true;
         return Optional.ofNullable(next);
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    /** Whether an event waits only for a caller. */
+    boolean hasReady() {
+        return !ready.isEmpty();
     }
 
     /** Keeps the result of a call until its delivery is removed, in place of an earlier one. */

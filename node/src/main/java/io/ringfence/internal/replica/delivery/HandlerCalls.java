@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,10 +62,16 @@ public final class HandlerCalls {
      */
     public <T> T call(String subject, Callable<T> handler, Waiting waiting)
             throws ExecutionException, InterruptedException, Unwanted {
+        return call(() -> subject, handler, waiting);
+    }
+
+    /** For a call whose subject changes while it runs. */
+    <T> T call(Supplier<String> subject, Callable<T> handler, Waiting waiting)
+            throws ExecutionException, InterruptedException, Unwanted {
         if (thread == null) start();
         long startNanos = System.nanoTime();
         Future<T> result = thread.submit(handler);
-        effects.calling(this, outbox, subject, startNanos, false);
+        effects.calling(this, outbox, subject.get(), startNanos, false);
         try {
             return await(result, subject, startNanos, waiting);
         } finally {
@@ -73,7 +80,8 @@ public final class HandlerCalls {
         }
     }
 
-    private <T> T await(Future<T> result, String subject, long startNanos, Waiting waiting)
+    private <T> T await(
+            Future<T> result, Supplier<String> subject, long startNanos, Waiting waiting)
             throws ExecutionException, InterruptedException, Unwanted {
         boolean slow = false;
         while (true) {
@@ -85,14 +93,14 @@ public final class HandlerCalls {
             Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
             if (!slow && age.compareTo(settings.slowCall()) >= 0) {
                 slow = true;
-                effects.calling(this, outbox, subject, startNanos, true);
                 LOG.warn(
                         "the handler of the outbox {} of group {} has not returned for {} ms: {}",
                         outbox,
                         group,
                         age.toMillis(),
-                        subject);
+                        subject.get());
             }
+            effects.calling(this, outbox, subject.get(), startNanos, slow);
             if (age.compareTo(settings.callTimeout()) >= 0 && countAsStuck()) {
                 throw new ExecutionException(
                         new TimeoutException(

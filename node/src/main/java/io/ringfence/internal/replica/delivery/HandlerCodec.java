@@ -4,6 +4,7 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
+import io.ringfence.outbox.internal.PositionedTarget.Placed;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
@@ -18,7 +19,9 @@ record HandlerCodec<E, C>(GroupContext shared, EventSourcedMachine<?, C, E, ?> m
         return machine.events().decode(event.event().toByteArray());
     }
 
-    Published<E> published(OutboxEvent e) {
+    /** A retried dead letter keeps its key, and so does a kept event in another partition. */
+    Published<E> published(OutboxEvent event) {
+        OutboxEvent e = event.first();
         Instant time = Instant.ofEpochMilli(e.stampMillis());
         return new Published<>(
                 e.id().entry(),
@@ -29,14 +32,18 @@ record HandlerCodec<E, C>(GroupContext shared, EventSourcedMachine<?, C, E, ?> m
                 e.metadata().values());
     }
 
-    /** Calls the handler, and encodes its command. A retried dead letter keeps its key. */
+    Placed<Published<E>> placed(OutboxEvent event) {
+        return new Placed<>(event.id(), event.stampMillis(), published(event));
+    }
+
+    /** Calls the handler, and encodes its command. */
     Optional<Payload> handle(Outbox.Each<E, C> target, OutboxEvent event) throws Exception {
         Optional<C> command =
                 shared.traces()
                         .deliver(
                                 target.name(),
                                 List.of(event),
-                                () -> target.handler().handle(published(event.first())));
+                                () -> target.handler().handle(published(event)));
         return Objects.requireNonNull(command, "the handler returned null").map(this::encode);
     }
 

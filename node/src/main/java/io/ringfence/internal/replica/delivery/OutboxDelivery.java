@@ -19,9 +19,10 @@ import io.ringfence.protocol.internal.effects.Backoff;
 import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.OutboxQueue;
-import io.ringfence.protocol.internal.effects.PendingEffects;
+import io.ringfence.protocol.internal.effects.StateUnavailable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -41,6 +42,8 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private static final long BATCH_BYTES_MAX = 4 << 20;
     private static final Duration ACKNOWLEDGE_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration RECHECK = Duration.ofSeconds(1);
+
     /** Handler calls that return no command share one acknowledgement, for at most this long. */
     private static final long UNACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -54,13 +57,17 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     /** Present for a handler that stores its position. */
     private final Optional<PositionedWrites<E>> positioned;
 
-    // State of the current run.
+    // State since the start of the run, or since the last rewind.
     private Leadership leadership;
     private DeliveryRun run;
+    private WaitingEvents waiting;
+    private EventId handled;
     private EventId acknowledged;
+    private long acknowledgedNanos;
     private int batchEvents;
     private int failures;
     private boolean positionChecked;
+    private boolean wasUnreadable;
 
     public OutboxDelivery(
             GroupContext shared,
@@ -95,18 +102,12 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     @Override
     public synchronized void run(Leadership current) throws InterruptedException {
         leadership = current;
-        run = new DeliveryRun(shared, requester, ACKNOWLEDGE_TIMEOUT);
-        acknowledged = EventId.ZERO;
-        batchEvents = BATCH_EVENTS_MAX;
-        positionChecked = positioned.isEmpty();
         try {
             while (leadership.isActive()) {
-                try {
-                    if (positionChecked) deliverNext();
-                    else checkPosition(positioned.orElseThrow());
-                } catch (HandlerCalls.Unwanted e) {
-                    succeeded();
-                }
+                begin();
+                if (waiting.maySubscribe()) subscribe();
+                else deliverUntilRewind();
+                succeeded();
             }
         } finally {
             calls.close();
@@ -114,19 +115,88 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         }
     }
 
+    private void begin() throws InterruptedException {
+        run = new DeliveryRun(shared, requester, ACKNOWLEDGE_TIMEOUT);
+        waiting =
+                new WaitingEvents(
+                        shared,
+                        outbox.name(),
+                        EntityOutboxes.subscription(outbox),
+                        leadership.token());
+        handled = EventId.ZERO;
+        acknowledged = EventId.ZERO;
+        acknowledgedNanos = System.nanoTime() - UNACKNOWLEDGED_NANOS;
+        batchEvents = BATCH_EVENTS_MAX;
+        positionChecked = positioned.isEmpty();
+        positioned.ifPresent(PositionedWrites::begin);
+    }
+
+    /** Any entry adds the subscription, but an idle group has none. */
+    private void subscribe() throws InterruptedException {
+        Acknowledgement nothing = new Acknowledgement(outbox.name(), EventId.ZERO);
+        DeliveryRun.outcomeOf(run.acknowledge(nothing, Optional.empty()));
+        effects.await(
+                () -> !waiting.maySubscribe(), Duration.ofMillis(Backoff.DEFAULT.firstMillis()));
+    }
+
+    private void deliverUntilRewind() throws InterruptedException {
+        while (leadership.isActive() && waiting.isCurrent()) {
+            try {
+                if (!positionChecked) checkPosition(positioned.orElseThrow());
+                else if (waiting.hasAfter(handled)) deliverNext();
+                else idle();
+            } catch (HandlerCalls.Unwanted e) {
+                succeeded();
+            } catch (StateUnavailable e) {
+                unreadable(e);
+            }
+        }
+        acknowledgeHandled();
+    }
+
+    private void idle() throws InterruptedException {
+        if (unacknowledgedNanosLeft() <= 0) acknowledgeHandled();
+        if (failures > 0 && !waiting.awaitsUpgrade()) succeeded();
+        if (failures == 0 && waiting.awaitsUpgrade()) {
+            effects.failed(
+                    outbox.name(),
+                    ++failures,
+                    "the consumer gets events from data format 6 on: upgrade all nodes, and"
+                            + " activate the release");
+        }
+        effects.await(
+                () -> waiting.hasAfter(handled) || !waiting.isCurrent(),
+                handled.isAfter(acknowledged)
+                        ? Duration.ofNanos(unacknowledgedNanosLeft())
+                        : RECHECK);
+    }
+
+    private long unacknowledgedNanosLeft() {
+        return acknowledgedNanos + UNACKNOWLEDGED_NANOS - System.nanoTime();
+    }
+
+    /** A snapshot may have replaced a segment, so only a second failure is reported. */
+    private void unreadable(StateUnavailable e) throws InterruptedException {
+        acknowledgeHandled();
+        if (wasUnreadable) pause("the events cannot be read: " + e.getMessage(), null, () -> false);
+        else TimeUnit.MILLISECONDS.sleep(Backoff.DEFAULT.firstMillis());
+        wasUnreadable = true;
+    }
+
     /** Runs also while the outbox is empty, so that a stop shows at once and can be accepted. */
     private void checkPosition(PositionedWrites<E> writes)
             throws InterruptedException, HandlerCalls.Unwanted {
         String subject = "the position of the read model";
         boolean accepted = effects.isAccepted(outbox.name());
-        PendingEffects pending = effects.pending();
+        Backlog backlog = waiting.read();
+        if (!waiting.isCurrent(backlog)) return;
         Position position;
         try {
             position =
                     calls.call(
                             subject,
-                            writes.write(leadership.token(), pending, List::of),
-                            () -> true);
+                            writes.write(leadership.token(), backlog, List::of),
+                            waiting::isCurrent);
         } catch (ExecutionException e) {
             failed(subject, e.getCause(), () -> !accepted && effects.isAccepted(outbox.name()));
             return;
@@ -141,43 +211,69 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         }
         positionChecked = true;
         succeeded();
-        // Records what leaders wrote before data format 3, so that a gap in it is noticed too.
-        if (position.event().isAfter(pending.written(outbox.name()))
+        // Records what earlier leaders wrote, or a consumer's start, so that a gap is noticed.
+        if (position.event().isAfter(backlog.effects().written(outbox.name()))
                 && position.event().entry().compareTo(leadership.token()) < 0) {
-            acknowledge(position.event(), Optional.empty());
+            handled(position.event());
+            acknowledgeHandled();
         }
     }
 
     private void deliverNext() throws InterruptedException, HandlerCalls.Unwanted {
-        PendingEffects pending = effects.awaitEvents(outbox.name(), acknowledged);
         if (outbox instanceof Outbox.Each<E, C> each && each.handler().policy().isPresent()) {
             calls.close();
-            new ConcurrentDelivery<>(codec, each, run).run(leadership);
+            new ConcurrentDelivery<>(codec, each, run, waiting).run(leadership);
             return;
         }
-        List<OutboxEvent> batch = batch(pending.outbox(outbox.name()).after(acknowledged));
-        if (outbox instanceof Outbox.Each<E, C> each) deliver(each, batch);
-        else deliver(batch, traced(batch, batchCall(pending, batch)));
+        Backlog backlog = waiting.read();
+        if (!waiting.isCurrent(backlog)) return;
+        List<OutboxEvent> batch = batch(backlog);
+        wasUnreadable = false;
+        if (batch.isEmpty()) passErased(backlog);
+        else if (outbox instanceof Outbox.Each<E, C> each) deliver(each, batch);
+        else deliver(batch, traced(batch, batchCall(backlog, batch)));
+        // Events in the heap take room until they are acknowledged.
+        if (unacknowledgedNanosLeft() <= 0 || backlog.effects().outbox(outbox.name()).size() > 0) {
+            acknowledgeHandled();
+        }
+    }
+
+    /** No read model has stored the id of an erased record as its position. */
+    private void passErased(Backlog backlog) throws InterruptedException {
+        EventId last = backlog.lastInFeed();
+        if (!last.isAfter(handled)) return;
+        acknowledgeHandled();
+        commit(
+                waiting.untilRewind(new Acknowledgement(outbox.name(), last), List.of()),
+                Optional.empty());
     }
 
     private Callable<?> traced(List<OutboxEvent> batch, Callable<?> call) {
         return () -> shared.traces().deliver(outbox.name(), batch, call);
     }
 
-    private List<OutboxEvent> batch(OutboxQueue queue) {
+    private List<OutboxEvent> batch(Backlog backlog) {
         List<OutboxEvent> batch = new ArrayList<>();
+        long bytesMax =
+                backlog.consumer().isPresent() ? WaitingEvents.READ_BYTES_MAX : BATCH_BYTES_MAX;
         long bytes = 0;
-        for (OutboxEvent each : queue.events()) {
-            batch.add(each);
-            bytes += each.event().size();
-            if (batch.size() == batchEvents || bytes >= BATCH_BYTES_MAX) break;
+        Iterator<OutboxEvent> events = backlog.after(handled);
+        while (batch.size() < batchEvents && bytes < bytesMax && events.hasNext()) {
+            OutboxEvent next = events.next();
+            batch.add(next);
+            bytes += next.event().size() + next.metadata().sizeBytes();
         }
         return batch;
     }
 
-    private Callable<?> batchCall(PendingEffects pending, List<OutboxEvent> batch) {
+    private Callable<?> batchCall(Backlog backlog, List<OutboxEvent> batch) {
         if (positioned.isPresent()) {
-            return positioned.get().write(leadership.token(), pending, () -> published(batch));
+            return positioned
+                    .get()
+                    .write(
+                            leadership.token(),
+                            backlog,
+                            () -> batch.stream().map(codec::placed).toList());
         }
         return () -> {
             ((Outbox.Batches<E, C>) outbox).handler().handle(shared.group(), published(batch));
@@ -194,74 +290,102 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         // After a failure, smaller batches get past the events before the one that fails.
         batchEvents = 1;
         try {
-            calls.call(subject, call, () -> isWaiting(first));
+            calls.call(subject, call, () -> isStillWanted(first));
         } catch (ExecutionException e) {
-            failed(subject, e.getCause(), () -> !isWaiting(first));
+            failed(subject, e.getCause(), () -> !waiting.contains(first));
             return;
         }
         batchEvents = Math.min(2 * size, BATCH_EVENTS_MAX);
-        acknowledge(last, Optional.empty());
+        handled(last);
     }
 
+    /** The batch is read again after a while, so that it has no event that was erased meanwhile. */
     private void deliver(Outbox.Each<E, C> target, List<OutboxEvent> batch)
             throws InterruptedException, HandlerCalls.Unwanted {
-        long startNanos = System.nanoTime();
-        EventId handled = acknowledged;
-        for (OutboxEvent next : batch) {
-            boolean overdue =
-                    handled.isAfter(acknowledged)
-                            && System.nanoTime() - startNanos > UNACKNOWLEDGED_NANOS;
-            if (overdue || !leadership.isActive() || !isWaiting(next.id())) break;
-            Optional<Payload> command;
-            try {
-                command = call(target, next, handled);
-            } catch (ExecutionException e) {
-                acknowledge(handled, Optional.empty());
-                failed("event " + next.id(), e.getCause(), () -> !isWaiting(next.id()));
+        long endNanos = System.nanoTime() + RECHECK.toNanos();
+        int from = 0;
+        while (from < batch.size() && System.nanoTime() - endNanos < 0) {
+            List<OutboxEvent> rest = batch.subList(from, batch.size());
+            CallSeries.End end = call(target, rest);
+            handled(rest, end.handled());
+            from += end.handled();
+            if (end.failure().isPresent()) {
+                EventId id = batch.get(from).id();
+                failed("event " + id, end.failure().get(), () -> !waiting.contains(id));
                 return;
             }
-            if (command.isPresent()) {
-                // If the command is rejected, its event is the oldest one, which skip removes.
-                acknowledge(handled, Optional.empty());
-                acknowledge(next.id(), command);
-            }
-            handled = next.id();
+            if (end.command().isPresent()) acknowledge(batch.get(from++), end.command());
+            else if (end.handled() == 0) return;
+            if (unacknowledgedNanosLeft() <= 0) acknowledgeHandled();
         }
-        acknowledge(handled, Optional.empty());
     }
 
-    private Optional<Payload> call(Outbox.Each<E, C> target, OutboxEvent next, EventId handled)
-            throws ExecutionException, InterruptedException, HandlerCalls.Unwanted {
-        return calls.call(
-                "event " + next.id(),
-                () -> codec.handle(target, next),
-                () -> {
-                    // The event of a slow call becomes the oldest one, which skip removes.
-                    acknowledge(handled, Optional.empty());
-                    return isWaiting(next.id());
-                });
+    private CallSeries.End call(Outbox.Each<E, C> target, List<OutboxEvent> events)
+            throws InterruptedException, HandlerCalls.Unwanted {
+        Leadership epoch = leadership;
+        WaitingEvents wanted = waiting;
+        CallSeries series =
+                new CallSeries(
+                        events,
+                        next -> epoch.isActive() && wanted.contains(next.id()),
+                        next -> codec.handle(target, next));
+        try {
+            return calls.call(
+                    () -> "event " + events.get(series.current()).id(),
+                    series,
+                    () -> {
+                        int current = series.current();
+                        handled(events, current);
+                        return isStillWanted(events.get(current).id());
+                    });
+        } catch (ExecutionException e) {
+            return new CallSeries.End(
+                    series.current(), Optional.empty(), Optional.of(e.getCause()));
+        }
     }
 
-    private boolean isWaiting(EventId event) {
-        return effects.contains(outbox.name(), event);
+    /** The event of a slow call becomes the oldest one, which skip removes. */
+    private boolean isStillWanted(EventId event) throws InterruptedException {
+        acknowledgeHandled();
+        return waiting.contains(event);
     }
 
-    /**
-     * For a read model a retried dead letter is a new event, because its position only advances.
-     */
     private List<Published<E>> published(List<OutboxEvent> batch) {
-        return batch.stream()
-                .map(each -> codec.published(positioned.isPresent() ? each : each.first()))
-                .toList();
+        return batch.stream().map(codec::published).toList();
+    }
+
+    private void handled(List<OutboxEvent> events, int count) {
+        if (count > 0) handled(events.get(count - 1).id());
+    }
+
+    private void handled(EventId upTo) {
+        handled = handled.max(upTo);
+        positioned.ifPresent(writes -> writes.written(upTo));
+        if (failures > 0) succeeded();
+    }
+
+    private void acknowledgeHandled() throws InterruptedException {
+        if (!handled.isAfter(acknowledged)) return;
+        Acknowledgement done = new Acknowledgement(outbox.name(), handled, positioned.isPresent());
+        commit(waiting.untilRewind(done, List.of()), Optional.empty());
+    }
+
+    private void acknowledge(OutboxEvent event, Optional<Payload> command)
+            throws InterruptedException {
+        // If the command is rejected, its event is the oldest one, which skip removes.
+        acknowledgeHandled();
+        commit(
+                waiting.withCommandFor(new Acknowledgement(outbox.name(), event.id()), event),
+                command);
     }
 
     /** Repeats the acknowledgement until it is committed. The handler is not called again. */
-    private void acknowledge(EventId upTo, Optional<Payload> command) throws InterruptedException {
-        if (!upTo.isAfter(acknowledged)) return;
-        Acknowledgement done = new Acknowledgement(outbox.name(), upTo, positioned.isPresent());
+    private void commit(Acknowledgement done, Optional<Payload> command)
+            throws InterruptedException {
+        EventId upTo = done.upTo();
         while (true) {
             Outcome<Payload> outcome = DeliveryRun.outcomeOf(run.acknowledge(done, command));
-            if (outcome instanceof Outcome.Done<Payload>) break;
+            if (waiting.isDone(outcome)) break;
             checkActive();
             if (outcome instanceof Outcome.Rejected<Payload> o
                     && (o.rejection() instanceof Rejection.Failed
@@ -272,7 +396,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                                 + upTo
                                 + " was rejected: "
                                 + o.rejection().reason();
-                pause(why, null, () -> !isWaiting(upTo));
+                pause(why, null, () -> !waiting.contains(upTo));
             } else {
                 if (outcome instanceof Outcome.Rejected<Payload> o
                         && o.rejection().awaitsUpgrade()) {
@@ -284,8 +408,9 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 TimeUnit.MILLISECONDS.sleep(Backoff.DEFAULT.firstMillis());
             }
         }
+        handled = handled.max(upTo);
         acknowledged = upTo;
-        positioned.ifPresent(writes -> writes.acknowledged(upTo));
+        acknowledgedNanos = System.nanoTime();
         succeeded();
     }
 
@@ -296,6 +421,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private void failed(String subject, Throwable thrown, BooleanSupplier over)
             throws InterruptedException {
         checkActive();
+        acknowledgeHandled();
         if (thrown instanceof PositionCheck.Mismatch mismatch) {
             stop(mismatch);
             return;
@@ -313,9 +439,8 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         checkActive();
         positionChecked = false;
         positioned.orElseThrow().refused(mismatch.found);
-        String why = mismatch.getMessage() + ". To continue with the read model as it is";
-        run.stop(outbox.name(), ++failures, why, mismatch.kind);
-        effects.await(() -> effects.isAccepted(outbox.name()), backoff());
+        run.stop(outbox.name(), ++failures, mismatch.getMessage(), mismatch.kind);
+        effects.await(() -> effects.isAccepted(outbox.name()) || !waiting.isCurrent(), backoff());
     }
 
     private Duration backoff() {
@@ -335,7 +460,8 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 pause.toMillis(),
                 why.replaceAll("[\\p{Cc}\\v]", " "),
                 thrown);
-        if (effects.await(over, pause) && positionChecked) succeeded();
+        if (effects.await(() -> over.getAsBoolean() || !waiting.isCurrent(), pause)
+                && positionChecked) succeeded();
     }
 
     private void succeeded() {

@@ -5,6 +5,7 @@ import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.outbox.Published;
 import io.ringfence.outbox.internal.Position;
 import io.ringfence.outbox.internal.PositionedTarget;
+import io.ringfence.outbox.internal.PositionedTarget.Placed;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.Founding;
 import io.ringfence.protocol.internal.effects.EventId;
@@ -43,13 +44,20 @@ final class PositionedWrites<E> {
         this.statementTimeout = statementTimeout;
     }
 
+    /** Forgets what was written, because a rewind may have made it void. */
+    void begin() {
+        written = EventId.ZERO;
+        refused = Optional.empty();
+    }
+
     /**
      * A transaction that may throw {@link PositionCheck.Mismatch}.
      *
-     * @param pending the state that the events were taken from
+     * @param backlog the state that the events were taken from
      */
     Callable<Position> write(
-            EntryId token, PendingEffects pending, Supplier<List<Published<E>>> events) {
+            EntryId token, Backlog backlog, Supplier<List<Placed<Published<E>>>> events) {
+        PendingEffects pending = backlog.effects();
         ReplicaState replica = shared.published().replica().orElseThrow().state();
         EventId known = pending.written(outbox).max(written);
         Founding founding = replica.founding().orElseThrow();
@@ -59,7 +67,7 @@ final class PositionedWrites<E> {
                         replica.log(),
                         token,
                         known,
-                        pending.outbox(outbox).after(known),
+                        backlog,
                         refused.filter(any -> shared.effects().isAccepted(outbox)),
                         Handover.of(pending, founding.origin(), outbox).map(this::byName));
         PositionedTarget.Attempt attempt =
@@ -72,7 +80,7 @@ final class PositionedWrites<E> {
                         statementTimeout,
                         check.handedOver().map(Map::keySet).orElse(Set.of()),
                         check::resume);
-        return () -> target.write(attempt, events.get());
+        return () -> check.unlessFenced(target.write(attempt, events.get()));
     }
 
     private Map<String, EventId> byName(Handover handover) {
@@ -82,7 +90,7 @@ final class PositionedWrites<E> {
         return positions;
     }
 
-    void acknowledged(EventId upTo) {
+    void written(EventId upTo) {
         written = written.max(upTo);
     }
 

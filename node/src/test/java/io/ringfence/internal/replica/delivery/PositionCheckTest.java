@@ -69,7 +69,7 @@ class PositionCheckTest {
                 LOG,
                 EntryId.of(2, 1),
                 event(2, 2),
-                pending.outbox("out"),
+                new Backlog("out", pending, Index.ZERO, Optional.empty()),
                 accepted,
                 Optional.empty());
     }

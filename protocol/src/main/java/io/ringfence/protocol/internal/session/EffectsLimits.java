@@ -41,7 +41,7 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
      * The size at which that outbox is full. Whatever the others hold, it keeps a part of its own,
      * and what one of them holds beyond {@link #outboxBytes} takes nothing from it.
      */
-    private long limit(PendingEffects pending, String name) {
+    public long limit(PendingEffects pending, String name) {
         if (outboxesBytes == Long.MAX_VALUE) return outboxBytes;
         long left = outboxesBytes;
         for (var each : pending.outboxes().entrySet()) {
