@@ -314,15 +314,19 @@ class StateTableTest {
     }
 
     @Test
-    void anOutageThatOutlastsTheLogIsMarkedAndItsDeletionsAreFound() {
+    void aSkipIsMarkedAndItsDeletionsAreFoundButAnotherTableOfTheKindLosesNothing() {
         add(table("gaps").withHistory(YEAR));
+        add(table("whole").withHistory(YEAR));
+        awaitCaughtUp("whole");
         for (String key : List.of("changed", "deleted", "same")) write(key, "before");
         awaitCaughtUp("gaps");
+        awaitAcknowledged("gaps");
         model.execute(
                 """
                 CREATE FUNCTION outage() RETURNS trigger LANGUAGE plpgsql AS
                   'BEGIN RAISE disk_full USING MESSAGE = ''outage''; END';
-                CREATE TRIGGER outage BEFORE INSERT ON gaps EXECUTE FUNCTION outage()
+                CREATE TRIGGER outage BEFORE INSERT ON gaps EXECUTE FUNCTION outage();
+                CREATE TRIGGER outage BEFORE INSERT ON whole EXECUTE FUNCTION outage()
                 """);
         List<String> keys = IntStream.range(0, 8).mapToObj(n -> "created" + n).toList();
         keys.forEach(key -> write(key, "during"));
@@ -334,8 +338,11 @@ class StateTableTest {
                                 .allMatch(each -> each.events() > 0 && each.ageMillis() > 0)
                                 .allMatch(each -> each.problem().orElse("").contains("outage")));
         compact();
+        skip("gaps");
         await(() -> assertThat(statuses("gaps")).allMatch(each -> each.refilled().isPresent()));
-        model.execute("DROP TRIGGER outage ON gaps");
+        write("created1", "later");
+        compact();
+        model.execute("DROP FUNCTION outage CASCADE");
 
         awaitCaughtUp("gaps");
         assertThat(statuses("gaps")).allMatch(each -> each.problem().isEmpty());
@@ -345,9 +352,52 @@ class StateTableTest {
         assertThat(history("gaps", "deleted", columns)).endsWith("before > t");
         assertThat(history("gaps", "created0", columns)).containsExactly("> during t");
         assertThat(history("gaps", "same", "command")).containsExactly("Write");
-        String marks = "SELECT DISTINCT metadata->>'partition' FROM gaps_history WHERE key IS NULL";
-        assertThat(model.strings(marks + " AND metadata->>'since' IS NOT NULL"))
-                .containsExactlyInAnyOrder("0", "1");
+        assertThat(history("gaps", "created1", columns)).containsExactly("Write > later t");
+        String marks = "SELECT metadata->>'partition' FROM %s_history WHERE metadata ? 'since'";
+        assertThat(model.strings(marks.formatted("gaps"))).containsExactlyInAnyOrder("0", "1");
+
+        awaitCaughtUp("whole");
+        assertThat(model.strings(marks.formatted("whole"))).isEmpty();
+        assertThat(history("whole", "deleted", columns)).endsWith("Remove before > f");
+        assertThat(history("whole", "created1", columns))
+                .containsExactly("Write > during f", "Write during > later f");
+    }
+
+    private static void awaitAcknowledged(String table) {
+        await(() -> assertThat(statuses(table)).allMatch(each -> each.oldest().isEmpty()));
+    }
+
+    private static void skip(String table) {
+        for (int p = 0; p < 2; p++) {
+            var replica = TestHosts.replica(host, SHOP, p);
+            var status = replica.outboxes(TIMEOUT).toCompletableFuture().join();
+            done(replica.skip("table." + table, ((Outcome.Done<?>) status).at(), TIMEOUT));
+        }
+    }
+
+    @Test
+    void aHistoryWhosePositionsAreDeletedNeitherLosesNorRepeatsADecision() {
+        Registration first = add(table("forced").withHistory(YEAR));
+        awaitCaughtUp("forced");
+        first.close();
+        write("force", "recorded");
+        awaitCaughtUp("pages");
+        // As if the table had written the decision, and had not acknowledged it.
+        model.execute(
+                """
+                INSERT INTO forced SELECT * FROM pages WHERE key = 'force';
+                INSERT INTO forced_history (key, entry, time, command, metadata, after, gap)
+                  SELECT key, entry, time, command, metadata, after, gap FROM pages_history
+                  WHERE key = 'force';
+                DELETE FROM ringfence_table_position WHERE table_name = 'forced'
+                """);
+        write("force", "waiting");
+        compact();
+
+        add(table("forced").withHistory(YEAR));
+        awaitCaughtUp("forced");
+        assertThat(history("forced", "force", "command, before->>'text', '>', after->>'text'"))
+                .containsExactly("Write > recorded", "Write recorded > waiting");
     }
 
     @Test

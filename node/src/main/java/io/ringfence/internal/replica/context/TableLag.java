@@ -6,9 +6,11 @@ import java.util.Optional;
 /**
  * What a table of states lacks, as the leader on this node knows it.
  *
- * @param entries at least 1 unless the table is known to be up to date
- * @param oldest the first of them; {@link EntryId#ZERO} if the table may lack any earlier one
- * @param sinceMillis the time of that entry; {@link Long#MAX_VALUE} without one
+ * @param entries at least 1 unless the table is known to be up to date. With a feed, only
+ *     the decisions of its kind count
+ * @param oldest the first entry that the table lacks or has not acknowledged; {@link EntryId#ZERO}
+ *     if the table may lack any earlier one
+ * @param sinceMillis the time of the first entry that it lacks; {@link Long#MAX_VALUE} without one
  * @param refilled see {@link io.ringfence.outbox.OutboxStatus#refilled}
  * @param refusal names the first of the refused rows, and an error
  */
@@ -29,6 +31,27 @@ public record TableLag(
 
     public TableLag refusing(long rows, String text) {
         return new TableLag(entries, oldest, sinceMillis, refilled, rows, Optional.of(text));
+    }
+
+    /**
+     * The lag of a table that has not acknowledged those decisions, and may have written some.
+     *
+     * @param located whether this lag was computed from the table's position
+     */
+    public TableLag within(FeedBacklog kept, boolean located) {
+        if (kept.oldest().isEmpty()) return this;
+        EntryId first = kept.oldest().get().entry();
+        long firstMillis = sinceMillis;
+        if (kept.sinceMillis() != Long.MAX_VALUE) {
+            firstMillis = located ? Math.max(sinceMillis, kept.sinceMillis()) : kept.sinceMillis();
+        }
+        return new TableLag(
+                located ? Math.min(entries, kept.records()) : kept.records(),
+                oldest.filter(own -> own.compareTo(first) < 0).or(() -> Optional.of(first)),
+                firstMillis,
+                refilled,
+                refusedRows,
+                refusal);
     }
 
     /** For a table whose position has not been read since that time. */

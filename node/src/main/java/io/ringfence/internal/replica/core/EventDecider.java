@@ -179,12 +179,15 @@ public record EventDecider<S, C>(
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }
 
-    /** The check of types in a rollout, and a history, need each whole state (ADR 0074). */
+    /**
+     * The check of types in a rollout, and a history, need each whole state (ADR 0074). Only a feed
+     * knows which kinds have a history.
+     */
     private S logging(S state) {
         boolean allowed =
                 Feature.SPLICES.isActive(sizes.format())
                         && types.readers().shapes().isEmpty()
-                        && !shared.effects().explainsDecisions();
+                        && (demand.isActive() || !shared.effects().explainsDecisions());
         return shared.storage().logging(state, allowed, demand);
     }
 

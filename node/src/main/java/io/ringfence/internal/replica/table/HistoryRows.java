@@ -1,5 +1,9 @@
 package io.ringfence.internal.replica.table;
 
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.internal.effects.EventId;
+import java.util.Optional;
+import java.util.Comparator;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.entity.internal.Kind;
@@ -74,6 +78,13 @@ final class HistoryRows {
             "SELECT nextval(pg_get_serial_sequence(?, 'id')) FROM generate_series(1, %s) ORDER BY"
                     + " 1";
 
+    private static final String LAST_DECISIONS =
+            """
+            SELECT entry FROM unnest(?::text[]) AS n (k), LATERAL (
+              SELECT entry FROM %s WHERE key = n.k AND (NOT gap OR command IS NOT NULL
+                OR timer IS NOT NULL) ORDER BY id DESC LIMIT 1) AS last
+            """;
+
     /** Deletes some of the rows that a query finds. Their sizes are known without reading them. */
     private static final String DELETE =
             """
@@ -126,6 +137,23 @@ final class HistoryRows {
 
     void addRevisions(Connection sql) throws SQLException {
         if (!hasRevisions(sql, table)) Sql.update(sql, ADD_REVISIONS.formatted(table.decisions()));
+    }
+
+    /**
+     * The entry of the last decision that the history has of those decisions' entities.
+     *
+     * @param atMost later entries are those of another group
+     */
+    Optional<EntryId> lastEntry(Connection sql, List<LoggedDecision> decisions, EntryId atMost)
+            throws SQLException {
+        Object keys =
+                decisions.stream().map(d -> SqlText.key(d.key())).distinct().toArray(String[]::new);
+        String query = LAST_DECISIONS.formatted(table.decisions());
+        return Sql.query(sql, row -> EventId.parse(row.getString(1) + ".0"), query, keys).stream()
+                .flatMap(Optional::stream)
+                .map(EventId::entry)
+                .filter(entry -> entry.compareTo(atMost) <= 0)
+                .max(Comparator.naturalOrder());
     }
 
     /** Takes rows that the methods below have made. */
@@ -204,7 +232,7 @@ final class HistoryRows {
         }
     }
 
-    /** An entity that a refill has found changed, by decisions that the log no longer had. */
+    /** An entity that a refill has found changed, by decisions that the history lacks. */
     String[] gap(TablePosition at, String key, State before, State after) {
         return gap(at, SqlText.key(key), "{}", before, after);
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A decision of one entity, copied out of the log.
+ * A decision of one entity, copied out of the log or the feed.
  *
  * @param command its type; empty for a timer, or if the leader did not log it
  * @param events the user's JSON; empty if there were events, which the leader did not log
@@ -42,13 +42,20 @@ record LoggedDecision(
 
     /** Empty unless the entry is a decision of an entity whose id has that prefix. */
     static Optional<LoggedDecision> of(Entry entry, String prefix, Splices splices) {
+        return decider(entry, prefix)
+                .map(id -> of(entry, (Content.Decided) entry.content(), EntityIds.key(id), splices));
+    }
+
+    static boolean isIn(Entry entry, String prefix) {
+        return decider(entry, prefix).isPresent();
+    }
+
+    private static Optional<String> decider(Entry entry, String prefix) {
         if (!(entry.content() instanceof Content.Decided decided)) return Optional.empty();
         // A held message is decided later, by an entry of its own.
         if (Envelope.heldFor(decided.metadata()).isPresent()) return Optional.empty();
         if (EntityEvent.postpones(decided)) return Optional.empty();
-        return EntityEvent.deciderOf(decided)
-                .filter(id -> id.startsWith(prefix))
-                .map(id -> of(entry, decided, EntityIds.key(id), splices));
+        return EntityEvent.deciderOf(decided).filter(id -> id.startsWith(prefix));
     }
 
     private static LoggedDecision of(

@@ -1,5 +1,10 @@
 package io.ringfence.internal.replica.table;
 
+import io.ringfence.internal.replica.entity.EntityStorage;
+import io.ringfence.internal.replica.entity.FeedEntries;
+import io.ringfence.internal.replica.entity.levels.FeedRecord;
+import io.ringfence.internal.replica.feed.FeedReader;
+import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.context.PublishedState;
@@ -44,14 +49,35 @@ final class PartitionReader {
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
     /** The state after an entry, and a log that has this entry. */
-    private record Applied(EntryId at, EntityMap entities, Log log, Founding founding) {
+    private record Applied(FeedReader feed, EntityMap entities, Founding founding) {
+        EntryId at() {
+            return feed.at();
+        }
+
+        Log log() {
+            return feed.log();
+        }
+
         TypeShape shape() {
-            return log.shape(at.index());
+            return log().shape(at().index());
+        }
+
+        Progress progress() {
+            return Progress.at(at(), log().stampAt(at().index()));
         }
     }
 
+    /**
+     * The entries of a batch. The feed has only those of the table's kind.
+     *
+     * @param end the entry up to which they are complete
+     */
+    private record Slice(List<Entry> entries, Progress end) {}
+
     private final GroupContext shared;
     private final Partition partition;
+    private final TableDefinition<?> table;
+    private final String name;
     private final String kind;
     private final String prefix;
     private final int bytesMax;
@@ -59,7 +85,9 @@ final class PartitionReader {
     /** The last entry whose state was no longer available. It counts as dropped from the log. */
     private volatile Progress lost = Progress.NONE;
 
-    PartitionReader(GroupContext shared, Partition partition, String kind) {
+    PartitionReader(GroupContext shared, Partition partition, TableDefinition<?> table, String kind) {
+        this.table = table;
+        this.name = GroupEffects.TABLE + table.name();
         this.shared = shared;
         this.partition = partition;
         this.kind = kind;
@@ -83,7 +111,9 @@ final class PartitionReader {
             var replica = published.replica().orElseThrow().state();
             if (replica.log().holds(at)) {
                 EntityMap entities = (EntityMap) state.get().state();
-                return new Applied(at, entities, replica.log(), replica.founding().orElseThrow());
+                var segments = ((EntityStorage) shared.storage()).files().current();
+                var feed = new FeedReader(at, state.get().effects(), replica.log(), segments);
+                return new Applied(feed, entities, replica.founding().orElseThrow());
             }
             // If a snapshot has replaced the entry, only a later state will do.
             from = replica.log().base().index().max(token.index());
@@ -94,12 +124,17 @@ final class PartitionReader {
         return shared.published().replica().orElseThrow().state().log();
     }
 
+    /** A table without a history refills instead of reading the feed. */
+    private Optional<KeptDecisions> kept(Applied now) {
+        return table.history().flatMap(any -> KeptDecisions.of(now.feed(), name, kind));
+    }
+
     /** The shape that is active after the applied entries. */
     TypeShape shape(EntryId token) throws InterruptedException {
         return applied(token).shape();
     }
 
-    TableClaim claim(EntryId token, TableClaim.Writer writer, boolean history, boolean accepted)
+    TableClaim claim(EntryId token, TableClaim.Writer writer, boolean accepted)
             throws InterruptedException {
         Applied now = applied(token);
         EntryId origin = now.founding().origin();
@@ -108,28 +143,34 @@ final class PartitionReader {
         var group = new TableClaim.Claimant(owner, partition.count(), origin, handedOver);
         Progress base = Progress.at(now.log().base(), now.log().origin().stampMillis());
         if (lost.index() > base.index()) base = lost;
-        Progress applied = Progress.at(now.at(), now.log().stampAt(now.at().index()));
-        return new TableClaim(group, new TableClaim.Span(base, applied), writer, history, accepted);
+        Optional<KeptDecisions> kept = kept(now);
+        boolean complete = kept.filter(all -> all.history().isComplete()).isPresent();
+        var span = new TableClaim.Span(base, now.progress(), kept.map(KeptDecisions::start), complete);
+        return new TableClaim(group, span, writer, table.history().isPresent(), accepted);
     }
 
     /**
      * False if a copy of this group's disks, or a later leader, has written the position. An entry
-     * that the log has dropped can only be compared with the base.
+     * that the log has dropped can only be compared with the base, and with the feed.
      */
     boolean isOwn(EntryId token, TablePosition position) throws InterruptedException {
         Applied now = applied(token);
         EntryId entry = position.entry();
         if (entry.index().isAfter(now.at().index())) return false;
+        Optional<KeptDecisions> kept = kept(now).filter(any -> position.history());
+        // A leader whose log had dropped that entry did not know its time.
+        if (kept.filter(all -> all.history().floor().equals(entry)).isPresent()) return true;
         if (!entry.index().isAfter(now.log().base().index())) {
-            return entry.compareTo(now.log().base()) <= 0;
+            return entry.compareTo(now.log().base()) <= 0
+                    && kept.map(all -> all.agreesWith(position)).orElse(true);
         }
         return now.log().holds(entry)
                 && now.log().stampAt(entry.index()) == position.progress().stampMillis();
     }
 
     /**
-     * The next batch; empty if the log no longer has the entries after that position, or if another
-     * shape has been activated.
+     * The next batch; empty if neither the log nor the feed has the decisions after that position,
+     * or if another shape has been activated.
      *
      * @param entriesMax is lowered after a failure, to get past the entries before its cause. It
      *     also limits a page of entities, which may have been too slow
@@ -143,18 +184,16 @@ final class PartitionReader {
             Optional<List<String>> page)
             throws InterruptedException {
         Applied now = applied(token);
-        if (!now.log().holds(from.entry()) || !now.shape().hasTypesOf(shape)) {
-            return Optional.empty();
-        }
-        long waiting = now.at().index().minus(from.entry().index());
-        int count = (int) Math.min(waiting, Math.min(entriesMax, BATCH_ENTRIES));
-        List<Entry> entries = now.log().slice(from.entry().index().next(), count, bytesMax);
-        List<LoggedDecision> decisions = new ArrayList<>();
-        for (Entry each : entries) {
-            LoggedDecision.of(each, prefix, this::stateAfter).ifPresent(decisions::add);
-        }
-        boolean behind = entries.size() < waiting;
-        Progress progress = progress(from.progress(), entries, decisions, behind);
+        if (!now.shape().hasTypesOf(shape)) return Optional.empty();
+        int count = Math.min(entriesMax, BATCH_ENTRIES);
+        Slice slice =
+                now.log().holds(from.entry())
+                        ? fromLog(now, from.progress(), count)
+                        : fromFeed(now, from.entry(), count).orElse(null);
+        if (slice == null) return Optional.empty();
+        List<LoggedDecision> decisions = decisions(slice);
+        boolean behind = slice.end().index() < now.at().index().value();
+        Progress progress = progress(from.progress(), slice.end(), decisions, behind);
         Refill refill = from.refill();
         List<String> swept = List.of();
         List<EntityRange.Item> filled = List.of();
@@ -175,6 +214,54 @@ final class PartitionReader {
                 new Batch(from, from.with(progress, refill), decisions, swept, filled, behind));
     }
 
+    private Slice fromLog(Applied now, Progress from, int entriesMax) {
+        int count = (int) Math.min(now.at().index().value() - from.index(), entriesMax);
+        List<Entry> entries = now.log().slice(Index.of(from.index() + 1), count, bytesMax);
+        return entries.isEmpty() ? new Slice(entries, from) : upToTheLast(entries);
+    }
+
+    private static Slice upToTheLast(List<Entry> entries) {
+        Entry last = entries.get(entries.size() - 1);
+        return new Slice(entries, Progress.at(last.id(), last.stampMillis()));
+    }
+
+    private Optional<Slice> fromFeed(Applied now, EntryId from, int entriesMax) {
+        KeptDecisions kept = kept(now).orElse(null);
+        if (kept == null || !kept.history().keepsAllAfter(from)) return Optional.empty();
+        Iterator<FeedRecord> records = kept.after(from);
+        List<Entry> entries = new ArrayList<>();
+        for (long bytes = 0; bytes < bytesMax && entries.size() < entriesMax && records.hasNext(); ) {
+            FeedRecord next = records.next();
+            entries.add(FeedEntries.entryOf(next));
+            bytes += next.event().event().size();
+        }
+        Slice slice = records.hasNext() ? upToTheLast(entries) : new Slice(entries, now.progress());
+        // The segments may be newer than the state, and lack what an operator has skipped since.
+        return isKept(from) ? Optional.of(slice) : Optional.empty();
+    }
+
+    /** Whether the newest state keeps the decisions after that entry for the history. */
+    boolean isKept(EntryId from) {
+        return table.history()
+                .flatMap(any -> shared.published().state())
+                .flatMap(newest -> HistoryStream.of(newest.effects(), name, kind))
+                .filter(history -> history.keepsAllAfter(from))
+                .isPresent();
+    }
+
+    private List<LoggedDecision> decisions(Slice slice) {
+        List<LoggedDecision> decisions = new ArrayList<>();
+        for (Entry each : slice.entries()) {
+            LoggedDecision.of(each, prefix, this::stateAfter).ifPresent(decisions::add);
+        }
+        return decisions;
+    }
+
+    /** Some of the next decisions that the feed has after that entry. */
+    List<LoggedDecision> keptAfter(EntryId token, EntryId from) throws InterruptedException {
+        return fromFeed(applied(token), from, PAGE_KEYS).map(this::decisions).orElse(List.of());
+    }
+
     /** Asks the newest state, so that a batch holds none. */
     private byte[] stateAfter(Progress entry, String id, Splice splice) {
         Object now =
@@ -192,12 +279,11 @@ final class PartitionReader {
     }
 
     private Progress progress(
-            Progress before, List<Entry> entries, List<LoggedDecision> decisions, boolean behind) {
-        Entry last = entries.isEmpty() ? null : entries.get(entries.size() - 1);
+            Progress before, Progress end, List<LoggedDecision> decisions, boolean behind) {
         return new Progress(
-                last == null ? before.epoch() : last.epoch().value(),
-                last == null ? before.index() : last.index().value(),
-                last == null ? before.stampMillis() : last.stampMillis(),
+                end.epoch(),
+                end.index(),
+                end.stampMillis(),
                 decisions.isEmpty()
                         ? before.changedMillis()
                         : decisions.get(decisions.size() - 1).stampMillis(),

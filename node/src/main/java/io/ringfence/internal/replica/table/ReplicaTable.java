@@ -1,5 +1,7 @@
 package io.ringfence.internal.replica.table;
 
+import io.ringfence.protocol.internal.effects.Subscription;
+import io.ringfence.internal.replica.context.FeedBacklog;
 import io.ringfence.LeaderTask;
 import io.ringfence.Registration;
 import io.ringfence.api.internal.Partition;
@@ -43,8 +45,11 @@ public final class ReplicaTable {
             TableRelease release) {
         ReplicaTable own = new ReplicaTable(shared, release);
         String name = GroupEffects.TABLE + table.name();
-        if (table.history().isPresent()) shared.effects().explainDecisions();
-        shared.effects().addTable(name, own::lag);
+        shared.effects().addTable(name, () -> own.lag(shared.effects().backlog(name)));
+        if (table.history().isPresent()) {
+            shared.effects().explainDecisions();
+            shared.effects().declare(Subscription.toHistory(name, kind.name()));
+        }
         LeaderTask task =
                 leadership -> {
                     own.record(leadership, null, Summary.NONE);
@@ -77,21 +82,24 @@ public final class ReplicaTable {
         known = new Known(leadership.token(), nowMillis, position, aside);
     }
 
-    private TableLag lag() {
+    /** A purge and a freeze wait for the acknowledgement, or their snapshots keep the decisions. */
+    private TableLag lag(FeedBacklog kept) {
         PublishedState published = shared.published();
         Optional<EntryId> fence = published.fence();
         if (fence.isEmpty()) return TableLag.NONE;
         Known now = known;
-        if (!now.token().equals(fence.get())) return TableLag.unknown(Long.MAX_VALUE);
-        if (now.position() == null) return TableLag.unknown(now.sinceMillis());
+        if (!now.token().equals(fence.get())) return TableLag.unknown(Long.MAX_VALUE).within(kept, false);
+        if (now.position() == null) return TableLag.unknown(now.sinceMillis()).within(kept, false);
         if (release.owesRefill(now.position())) return TableLag.unknown(Long.MAX_VALUE);
         Index applied = published.applied().at();
         TableLag lag = now.position().lag(applied, published.replica().orElseThrow().state().log());
         Summary aside = now.aside();
-        if (aside.waiting() && lag.entries() == 0) {
+        boolean unfinished = aside.waiting() || (kept.records() > 0 && shared.effects().pending().isFrozen());
+        if (unfinished && lag.entries() == 0) {
             Optional<EntryId> last = Optional.of(now.position().entry());
             lag = new TableLag(1, last, now.position().progress().stampMillis(), Optional.empty());
         }
+        lag = lag.within(kept, true);
         return aside.refused() == 0 ? lag : lag.refusing(aside.refused(), aside.text());
     }
 }

@@ -29,8 +29,15 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
      *
      * @param base the last entry that the log has dropped
      * @param applied the last entry that the replica has applied
+     * @param kept the feed has the decisions after this entry; empty unless it keeps the history's
+     * @param complete whether the kind has had no decision up to {@code kept}
      */
-    record Span(Progress base, Progress applied) {}
+    record Span(Progress base, Progress applied, Optional<Progress> kept, boolean complete) {
+        /** The log or the feed has all decisions after this entry. */
+        Progress oldest() {
+            return kept.filter(start -> start.index() < base.index()).orElse(base);
+        }
+    }
 
     /**
      * The leader's release.
@@ -57,6 +64,12 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
      *     from which they are missing, or 0 if the history starts here
      */
     record Resumed(TablePosition position, Optional<Long> gapSinceMillis) {}
+
+    /** For a table without a position, whose history has the kept decisions up to that one. */
+    TableClaim after(Progress recorded) {
+        Span rest = new Span(log.base(), log.applied(), Optional.of(recorded), false);
+        return new TableClaim(group, rest, writer, history, accepted);
+    }
 
     /** The positions of a table that has none. */
     TablePosition first(boolean isEmpty) {
@@ -136,11 +149,12 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
                         history,
                         found.progress(),
                         found.refill());
+        Progress oldest = log.oldest();
         if (found.start() == Start.EMPTY) {
-            if (log.base().index() == 0) return new Resumed(own, Optional.empty());
-            return new Resumed(
-                    own.with(log.base(), null).refilling(false, log.base().index(), 0),
-                    Optional.of(0L));
+            if (oldest.index() == 0) return new Resumed(own, Optional.empty());
+            own = own.with(oldest, null);
+            if (log.complete()) return new Resumed(own, Optional.empty());
+            return new Resumed(own.refilling(false, oldest.index(), 0), Optional.of(0L));
         }
         long sinceMillis = found.history() ? found.progress().stampMillis() : 0;
         if (found.start() == Start.HANDED_OVER) {
@@ -148,16 +162,18 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
         }
         Optional<Long> startsHistory = found.history() ? Optional.empty() : Optional.of(0L);
         boolean missed =
-                found.start() == Start.UNKNOWN || own.progress().index() < log.base().index();
+                found.start() == Start.UNKNOWN || own.progress().index() < oldest.index();
         if (found.start() == null && !missed) {
             return new Resumed(afterRelease(found, own), startsHistory);
         }
         if (!own.layout().equals(found.layout())) own = own.refilling(true, 0, 0);
         if (!missed) return new Resumed(own, startsHistory);
+        Progress next = log.kept().orElse(log.applied());
+        // The rows of another writer may be of any time.
+        Progress stale = found.start() == Start.UNKNOWN ? log.applied() : next;
         return new Resumed(
-                own.with(log.applied(), own.refill())
-                        .refilling(false, log.applied().index(), log.applied().stampMillis()),
-                Optional.of(sinceMillis));
+                own.with(next, own.refill()).refilling(false, stale.index(), stale.stampMillis()),
+                Optional.of(Math.min(sinceMillis, next.stampMillis())));
     }
 
     /**

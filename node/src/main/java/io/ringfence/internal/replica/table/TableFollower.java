@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica.table;
 
+import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.LeaderTask;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
@@ -43,11 +44,14 @@ final class TableFollower<S> {
 
     private static final long QUIET_PAUSE_MILLIS = 100;
 
-    /** Longer pauses would lose decisions from the log after the database is back. */
+    /** A table that the log has left behind may need a refill, so it tries again soon. */
     private static final long RETRY_MILLIS_MAX = 1_000;
 
     /** How often an idle table checks whether a rollout has ended. */
     private static final long ROLLOUT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A table that has had no entry for this long acknowledges its position. */
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int FAILURES_PER_WARNING = 60;
 
@@ -69,6 +73,7 @@ final class TableFollower<S> {
     private final TableRelease release;
     private final LeaderTask.Leadership leadership;
     private final BiConsumer<TablePosition, RefusedRows.Summary> written;
+    private final HistoryConsumer consumer;
     private final PartitionReader reader;
     private final HandlerCalls calls;
     private final DeliveryRun run;
@@ -114,11 +119,12 @@ final class TableFollower<S> {
         this.kind = kind;
         this.leadership = leadership;
         this.written = written;
-        this.reader = new PartitionReader(shared, partition, kind.name());
+        this.reader = new PartitionReader(shared, partition, table, kind.name());
         SqlTimeouts timeouts = new SqlTimeouts(shared.settings().groups().statementTimeout());
         this.positions = new TablePositions(table, kind.name(), partition.number(), timeouts);
         this.calls = new HandlerCalls(shared, name);
         this.run = new DeliveryRun(shared, requester, CONFIRM_TIMEOUT);
+        this.consumer = new HistoryConsumer(shared, run, name, kind.name(), leadership.token());
         this.pace = new RefillPace(partition.count(), System.nanoTime(), writesNanos());
     }
 
@@ -133,6 +139,10 @@ final class TableFollower<S> {
 
     private void step() throws InterruptedException {
         try {
+            if (table.history().isPresent()) consumer.subscribe();
+            if (position != null && consumer.isDue() && consumer.lacks(position)) {
+                consumer.acknowledge(position);
+            }
             if (position == null || release.owesRefill(position)) open();
             else if (System.nanoTime() - checkNanos >= 0) check();
             else if (position.refusing() && System.nanoTime() - writer.retryNanos() >= 0) retry();
@@ -151,10 +161,9 @@ final class TableFollower<S> {
     private void open() throws ExecutionException, InterruptedException {
         position = null;
         EntryId token = leadership.token();
-        boolean history = table.history().isPresent();
         format = new RowFormat<>(table, kind, shared.types().release(), reader.shape(token));
         var own = release.writer(format.layout());
-        TableClaim claim = reader.claim(token, own, history, effects.isAccepted(name));
+        TableClaim claim = reader.claim(token, own, effects.isAccepted(name));
         Optional<TablePosition> stored = locate(claim);
         if (stored.isEmpty()) return;
         TablePosition found = stored.get();
@@ -168,12 +177,32 @@ final class TableFollower<S> {
         if (found.start() == TablePosition.Start.UNKNOWN && !isStillLeading()) return;
         Optional<Integer> revision = format.revisionAt(found);
         call("its columns", sql -> schema.addRevisions(sql, revision));
+        if (found.start() == TablePosition.Start.UNKNOWN) claim = afterRecorded(claim);
         TableClaim.Resumed resumed = claim.resume(found);
         TablePosition next = resume(stored.get(), found, resumed);
         if (next.refill() != null && !next.refill().equals(found.refill())) logRefill(found, next);
         advanced(next);
         // A handler's failure stays in the status until a batch is written.
         if (effects.isAccepted(name) || isIdle()) succeeded();
+    }
+
+    /** Without a position, only the history shows which of the feed's decisions it has. */
+    private TableClaim afterRecorded(TableClaim claim)
+            throws ExecutionException, InterruptedException {
+        if (claim.log().kept().isEmpty()) return claim;
+        Progress recorded = claim.log().kept().get();
+        EntryId applied = claim.log().applied().entry();
+        while (true) {
+            List<LoggedDecision> next = reader.keptAfter(leadership.token(), recorded.entry());
+            if (next.isEmpty()) return claim.after(recorded);
+            EntryId last =
+                    call("its history", sql -> rows.history().lastEntry(sql, next, applied))
+                            .orElse(EntryId.ZERO);
+            for (LoggedDecision each : next) {
+                if (each.entry().compareTo(last) > 0) return claim.after(recorded);
+                recorded = Progress.at(each.entry(), each.stampMillis());
+            }
+        }
     }
 
     private Optional<TablePosition> locate(TableClaim claim)
@@ -219,10 +248,11 @@ final class TableFollower<S> {
     }
 
     private void logRefill(TablePosition found, TablePosition next) {
-        if (found.start() == null && next.progress().index() > found.progress().index()) {
+        if (found.start() == null && found.history() && next.history() && next.progress().index() > found.progress().index()) {
             LOG.warn(
-                    "the table {} of group {} refills, because the log no longer has the entries"
-                            + " after {}. A history has a gap up to {}",
+                    "the table {} of group {} refills, and its history has a gap from {} to {}."
+                            + " These decisions were skipped, were lost by its database, or are"
+                            + " from before data format 6",
                     table.name(),
                     shared.group(),
                     found.entry(),
@@ -310,10 +340,14 @@ final class TableFollower<S> {
             if (position.refusing()) {
                 waitNanos = Math.min(waitNanos, writer.retryNanos() - startNanos);
             }
+            boolean owes = consumer.lacks(position);
+            if (owes) waitNanos = Math.min(waitNanos, IDLE_NANOS);
             if (!shared.published()
                     .awaitState(position.entry().index().next(), Duration.ofNanos(waitNanos))) {
+                if (owes) consumer.acknowledge(position);
                 return;
             }
+            startNanos = System.nanoTime();
         }
         Optional<List<String>> page = pages ? Optional.of(List.of()) : Optional.empty();
         if (pages && refill.sweeps()) {
@@ -330,7 +364,10 @@ final class TableFollower<S> {
         entriesMax = (int) Math.min(2L * entriesMax, Integer.MAX_VALUE);
         advanced(batch.to());
         succeeded();
-        if (batch.behind()) return;
+        if (batch.behind()) {
+            afterBacklog(batch, System.nanoTime() - startNanos);
+            return;
+        }
         if (pages) afterPage(refill, System.nanoTime() - startNanos);
         long millis = batch.decisions().isEmpty() ? QUIET_PAUSE_MILLIS : BUSY_PAUSE_MILLIS;
         long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
@@ -340,6 +377,15 @@ final class TableFollower<S> {
 
     private long writesNanos() {
         return shared.metrics().leader().commitNanos();
+    }
+
+    /** Only the feed waits for a table that rests. */
+    private void afterBacklog(Batch batch, long tookNanos) throws InterruptedException {
+        if (!reader.isKept(position.entry())) return;
+        long passed = batch.to().progress().index() - batch.from().progress().index();
+        long applied = shared.published().applied().at().value();
+        long restNanos = pace.afterBatch(tookNanos, System.nanoTime(), writesNanos(), passed, applied);
+        TimeUnit.NANOSECONDS.sleep(Math.min(restNanos, CHECK_NANOS));
     }
 
     private void afterPage(Refill refill, long tookNanos) {

@@ -51,6 +51,10 @@ record TablePosition(
             return new Progress(
                     entry.epoch().value(), entry.index().value(), stampMillis, stampMillis, false);
         }
+
+        EntryId entry() {
+            return EntryId.of(epoch, index);
+        }
     }
 
     TablePosition(
@@ -71,7 +75,7 @@ record TablePosition(
     }
 
     EntryId entry() {
-        return EntryId.of(progress.epoch(), progress.index());
+        return progress.entry();
     }
 
     TablePosition with(Progress next, Refill running) {

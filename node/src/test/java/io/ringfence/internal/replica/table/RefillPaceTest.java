@@ -25,4 +25,12 @@ class RefillPaceTest {
         assertThat(pace.afterPage(PAGE, 6 * PAGE, 77 + waited)).isEqualTo(rest);
         assertThat(pace.afterPage(PAGE, 7 * PAGE, 77 + waited)).as("without writes").isZero();
     }
+
+    @ParameterizedTest(name = "a batch of 100 entries, while {0} arrive: a rest of {1}")
+    @CsvSource({"1, 2000", "20, 1500", "50, 0", "500, 0"})
+    void aBacklogRestsOnlyWhileItShrinks(long arrived, long rest) {
+        RefillPace pace = new RefillPace(1, 5 * PAGE, 0);
+
+        assertThat(pace.afterBatch(PAGE, 6 * PAGE, 64_000, 100, arrived)).isEqualTo(rest);
+    }
 }

@@ -3,6 +3,7 @@ package io.ringfence.internal.replica.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Optional;
 import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import java.util.List;
@@ -18,7 +19,8 @@ class TableClaimTest {
 
     private static TableClaim claim(Progress base, boolean accepted) {
         var group = new TableClaim.Claimant("new", 3, ORIGIN, true);
-        return new TableClaim(group, new TableClaim.Span(base, LATER), WRITER, true, accepted);
+        var log = new TableClaim.Span(base, LATER, Optional.empty(), false);
+        return new TableClaim(group, log, WRITER, true, accepted);
     }
 
     private static TablePosition frozen(long changedMillis) {

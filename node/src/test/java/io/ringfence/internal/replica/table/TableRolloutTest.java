@@ -2,6 +2,7 @@ package io.ringfence.internal.replica.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import io.ringfence.internal.replica.table.TableClaim.Writer;
 import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
@@ -18,7 +19,7 @@ class TableRolloutTest {
 
     private static TablePosition after(TablePosition found, Writer... leaders) {
         var group = new TableClaim.Claimant("shop", 1, EntryId.ZERO, false);
-        var log = new TableClaim.Span(Progress.NONE, APPLIED);
+        var log = new TableClaim.Span(Progress.NONE, APPLIED, Optional.empty(), false);
         TablePosition position = found;
         for (Writer each : leaders) {
             TableClaim.Resumed resumed =
