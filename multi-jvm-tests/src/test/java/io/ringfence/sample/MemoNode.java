@@ -194,6 +194,7 @@ public final class MemoNode<S extends MemoNode.Versioned> {
 
     private static String describe(OutboxStatus table) {
         if (table.stopped().isPresent()) return "stopped as " + table.stopped().get();
-        return table.problem().orElse("lacks " + table.events());
+        String kept = table.oldest().map(first -> ", and keeps " + first).orElse("");
+        return table.problem().orElse("lacks " + table.events() + kept);
     }
 }

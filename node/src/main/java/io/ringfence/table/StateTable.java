@@ -72,7 +72,10 @@ public final class StateTable<S> extends Facade<TableDefinition<S>> {
                         Optional.empty()));
     }
 
-    /** Also writes each decision to the table {@code NAME_history}, and keeps it for that long. */
+    /**
+     * Also writes each decision to the table {@code NAME_history}, and keeps it for that long.
+     * During an outage of the database, the decisions wait on the nodes' disks.
+     */
     public StateTable<S> withHistory(Duration retention) {
         if (retention.toSeconds() < 1 || retention.compareTo(RETENTION_MAX) > 0) {
             throw new IllegalArgumentException(

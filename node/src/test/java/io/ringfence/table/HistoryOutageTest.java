@@ -20,7 +20,6 @@ import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.table.StateTableTest.Page;
 import io.ringfence.table.StateTableTest.Write;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +81,14 @@ class HistoryOutageTest {
 
     private void anOutageFromTheFirstStart() throws Exception {
         write();
-        String leader = shop().cluster().toCompletableFuture().join().get(0).leader().orElseThrow().replica();
+        String leader =
+                shop().cluster()
+                        .toCompletableFuture()
+                        .join()
+                        .get(0)
+                        .leader()
+                        .orElseThrow()
+                        .replica();
         hosts.stop(leader);
         write();
         start(leader);
@@ -96,7 +102,8 @@ class HistoryOutageTest {
         model.execute("CREATE SCHEMA reports");
         assertThat(table.await("p0", last, TIMEOUT)).isTrue();
         assertExact();
-        String first = "SELECT (extract(epoch FROM min(time)) * 1000)::bigint FROM reports.pages_history";
+        String first =
+                "SELECT (extract(epoch FROM min(time)) * 1000)::bigint FROM reports.pages_history";
         assertThat(Long.parseLong(model.strings(first).get(0)) + waiting.ageMillis())
                 .as("the age is that of the first decision")
                 .isBetween(beforeMillis, afterMillis);
@@ -127,12 +134,17 @@ class HistoryOutageTest {
 
     private void theIdleTableAcknowledgesAll() {
         var replica = TestHosts.replica(hosts.running().get(0), SHOP, 0);
-        String reached = "SELECT position#>>'{progress,index}' FROM reports.ringfence_table_position";
+        String reached =
+                "SELECT position#>>'{progress,index}' FROM reports.ringfence_table_position";
         await(
                 () -> {
-                    var status = (Outcome.Done<List<OutboxStatus>>) replica.outboxes(TIMEOUT).toCompletableFuture().join();
-                    assertThat(status.result()).allMatch(each -> each.oldest().isEmpty() && each.bytes() == 0);
-                    assertThat(model.strings(reached)).containsExactly(status.at().index().toString());
+                    var status =
+                            (Outcome.Done<List<OutboxStatus>>)
+                                    replica.outboxes(TIMEOUT).toCompletableFuture().join();
+                    assertThat(status.result())
+                            .allMatch(each -> each.oldest().isEmpty() && each.bytes() == 0);
+                    assertThat(model.strings(reached))
+                            .containsExactly(status.at().index().toString());
                 });
     }
 
@@ -169,8 +181,10 @@ class HistoryOutageTest {
     private void assertExact() {
         await(() -> assertThat(status().events()).isZero());
         String expected = String.valueOf(decisions);
-        assertThat(model.strings("SELECT count(*) FROM reports.pages_history")).containsExactly(expected);
+        assertThat(model.strings("SELECT count(*) FROM reports.pages_history"))
+                .containsExactly(expected);
         assertThat(model.strings(EXACT)).containsExactly(expected);
-        assertThat(model.strings("SELECT sum((state->>'writes')::int) FROM reports.pages")).containsExactly(expected);
+        assertThat(model.strings("SELECT sum((state->>'writes')::int) FROM reports.pages"))
+                .containsExactly(expected);
     }
 }

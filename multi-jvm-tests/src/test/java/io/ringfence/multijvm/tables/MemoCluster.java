@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Three nodes of {@link MemoNode}. Their logs are compacted only on request, so a test knows when a
- * history may have a gap.
+ * table has to read the feed.
  */
 final class MemoCluster extends SampleCluster {
     static final List<String> NODES = List.of("r1", "r2", "r3");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A table with a history and a handler follows three nodes through the faults that a seed draws.
  * After each, its rows equal a scan, none has gone back in time, and each write is in the history
- * or in a marked gap. Only a compacted log and a restore may leave a gap.
+ * or in a marked gap. Only a skip, a restore and a rollback of the database may leave a gap.
  */
 class StateTableIT {
     private static final int FILLERS = 16;
@@ -34,7 +34,7 @@ class StateTableIT {
         KILL,
         PAUSE,
         OUTAGE,
-        OUTAGE_DURING_A_REFILL,
+        SKIP_DURING_A_REFILL,
         ROLLBACK,
         TRANSFER,
         RESTORE,
@@ -56,11 +56,7 @@ class StateTableIT {
     @Test
     void aTableFollowsThroughAKillAPauseAndOutages() throws InterruptedException {
         String test = "#aTableFollowsThroughAKillAPauseAndOutages";
-        run(
-                1,
-                96,
-                List.of(Step.KILL, Step.PAUSE, Step.OUTAGE_DURING_A_REFILL, Step.ROLLBACK),
-                test);
+        run(1, 96, List.of(Step.KILL, Step.PAUSE, Step.SKIP_DURING_A_REFILL, Step.ROLLBACK), test);
     }
 
     /** There are so many entities that a refill takes several pages. */
@@ -129,8 +125,8 @@ class StateTableIT {
         switch (step) {
             case KILL -> kill();
             case PAUSE -> pause();
-            case OUTAGE -> withGap(this::outage);
-            case OUTAGE_DURING_A_REFILL -> withGap(this::outageDuringARefill);
+            case OUTAGE -> database.down(this::changeAndCompact);
+            case SKIP_DURING_A_REFILL -> withGap(this::skipDuringARefill);
             case ROLLBACK -> rollBack();
             case TRANSFER -> transfer();
             case RESTORE -> withGap(this::restore);
@@ -190,7 +186,13 @@ class StateTableIT {
     }
 
     private void awaitCaughtUp() {
-        nodes.awaitStatuses("the table is up to date", all -> all.allMatch("lacks 0"::equals));
+        nodes.awaitStatuses(
+                "the table is up to date",
+                all -> all.allMatch(status -> status.startsWith("lacks 0")));
+    }
+
+    private void awaitAcknowledged() {
+        nodes.awaitStatuses("the table has acknowledged", all -> all.allMatch("lacks 0"::equals));
     }
 
     /** The leader of some partition, which gets no more requests. */
@@ -229,11 +231,15 @@ class StateTableIT {
         nodes.post("/v1/leader/transfer", "{\"from\":\"" + victim() + "\"}");
     }
 
-    private void outage() {
-        database.down(this::changeAndCompact);
+    private void skip() {
+        database.down(
+                () -> {
+                    changeAndCompact();
+                    nodes.post("/v1/outboxes/table.memos/skip", "");
+                });
     }
 
-    /** Only a refill can repair these entities, because the load never touches them. */
+    /** The load never touches these entities, so after a gap only a refill repairs them. */
     private void changeAndCompact() {
         for (int n = 0; n < CHANGES_PER_OUTAGE; n++) {
             String key = "idle" + random.nextInt(idleKeys);
@@ -244,17 +250,17 @@ class StateTableIT {
         nodes.compact();
     }
 
-    /** The second outage deletes entities whose rows the sweep has already passed. */
-    private void outageDuringARefill() {
+    /** The second skip deletes entities whose rows the sweep has already passed. */
+    private void skipDuringARefill() {
         String refusal = "no_refill";
         database.refusingRefills(
                 refusal,
                 () -> {
-                    outage();
+                    skip();
                     nodes.awaitStatuses(
                             "a refill has passed its sweep",
                             all -> all.anyMatch(status -> status.contains(refusal)));
-                    outage();
+                    skip();
                 });
     }
 
@@ -270,6 +276,7 @@ class StateTableIT {
                                 () -> {
                                     changeAndCompact();
                                     compare();
+                                    load.held(this::awaitAcknowledged);
                                 }));
     }
 

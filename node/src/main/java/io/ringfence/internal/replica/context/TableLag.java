@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * What a table of states lacks, as the leader on this node knows it.
  *
- * @param entries at least 1 unless the table is known to be up to date. With a feed, only
- *     the decisions of its kind count
+ * @param entries at least 1 unless the table is known to be up to date. With a feed, only the
+ *     decisions of its kind count
  * @param oldest the first entry that the table lacks or has not acknowledged; {@link EntryId#ZERO}
  *     if the table may lack any earlier one
  * @param sinceMillis the time of the first entry that it lacks; {@link Long#MAX_VALUE} without one

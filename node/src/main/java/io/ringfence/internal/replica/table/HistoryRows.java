@@ -1,21 +1,21 @@
 package io.ringfence.internal.replica.table;
 
-import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.internal.effects.EventId;
-import java.util.Optional;
-import java.util.Comparator;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.fence.internal.Sql;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.internal.effects.EventId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

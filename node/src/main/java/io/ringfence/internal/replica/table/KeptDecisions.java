@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica.table;
 
-import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.internal.replica.entity.levels.FeedRecord;
+import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;

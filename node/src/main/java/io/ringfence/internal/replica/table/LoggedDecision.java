@@ -43,7 +43,13 @@ record LoggedDecision(
     /** Empty unless the entry is a decision of an entity whose id has that prefix. */
     static Optional<LoggedDecision> of(Entry entry, String prefix, Splices splices) {
         return decider(entry, prefix)
-                .map(id -> of(entry, (Content.Decided) entry.content(), EntityIds.key(id), splices));
+                .map(
+                        id ->
+                                of(
+                                        entry,
+                                        (Content.Decided) entry.content(),
+                                        EntityIds.key(id),
+                                        splices));
     }
 
     static boolean isIn(Entry entry, String prefix) {

@@ -1,17 +1,17 @@
 package io.ringfence.internal.replica.table;
 
-import io.ringfence.internal.replica.entity.EntityStorage;
-import io.ringfence.internal.replica.entity.FeedEntries;
-import io.ringfence.internal.replica.entity.levels.FeedRecord;
-import io.ringfence.internal.replica.feed.FeedReader;
-import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.internal.replica.context.GroupContext;
+import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.internal.replica.context.PublishedState;
 import io.ringfence.internal.replica.entity.EntityRange;
+import io.ringfence.internal.replica.entity.EntityStorage;
+import io.ringfence.internal.replica.entity.FeedEntries;
 import io.ringfence.internal.replica.entity.StoredEntity;
+import io.ringfence.internal.replica.entity.levels.FeedRecord;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.entity.store.Splice;
+import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
@@ -85,7 +85,8 @@ final class PartitionReader {
     /** The last entry whose state was no longer available. It counts as dropped from the log. */
     private volatile Progress lost = Progress.NONE;
 
-    PartitionReader(GroupContext shared, Partition partition, TableDefinition<?> table, String kind) {
+    PartitionReader(
+            GroupContext shared, Partition partition, TableDefinition<?> table, String kind) {
         this.table = table;
         this.name = GroupEffects.TABLE + table.name();
         this.shared = shared;
@@ -145,7 +146,8 @@ final class PartitionReader {
         if (lost.index() > base.index()) base = lost;
         Optional<KeptDecisions> kept = kept(now);
         boolean complete = kept.filter(all -> all.history().isComplete()).isPresent();
-        var span = new TableClaim.Span(base, now.progress(), kept.map(KeptDecisions::start), complete);
+        var span =
+                new TableClaim.Span(base, now.progress(), kept.map(KeptDecisions::start), complete);
         return new TableClaim(group, span, writer, table.history().isPresent(), accepted);
     }
 
@@ -230,7 +232,8 @@ final class PartitionReader {
         if (kept == null || !kept.history().keepsAllAfter(from)) return Optional.empty();
         Iterator<FeedRecord> records = kept.after(from);
         List<Entry> entries = new ArrayList<>();
-        for (long bytes = 0; bytes < bytesMax && entries.size() < entriesMax && records.hasNext(); ) {
+        for (long bytes = 0;
+                bytes < bytesMax && entries.size() < entriesMax && records.hasNext(); ) {
             FeedRecord next = records.next();
             entries.add(FeedEntries.entryOf(next));
             bytes += next.event().event().size();

@@ -1,9 +1,9 @@
 package io.ringfence.internal.replica.table;
 
 /**
- * How long one partition's refill rests after a page, and its history after a batch of a backlog. Beside writes, all partitions together take
- * the time of one thread. When writes queue up, the refill takes only as much of that time as one
- * of those writes has. Not thread-safe.
+ * How long one partition's refill rests after a page, and its history after a batch of a backlog.
+ * Beside writes, all partitions together take the time of one thread. When writes queue up, the
+ * refill takes only as much of that time as one of those writes has. Not thread-safe.
  */
 final class RefillPace {
     /** However many writes wait, the pages get one in this many parts of the time. */

@@ -1,12 +1,11 @@
 package io.ringfence.internal.replica.table;
 
-import io.ringfence.protocol.internal.effects.Subscription;
-import io.ringfence.internal.replica.context.FeedBacklog;
 import io.ringfence.LeaderTask;
 import io.ringfence.Registration;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.entity.internal.Kind;
+import io.ringfence.internal.replica.context.FeedBacklog;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.internal.replica.context.PublishedState;
@@ -15,6 +14,7 @@ import io.ringfence.internal.replica.delivery.LeaderTaskRunner;
 import io.ringfence.internal.replica.table.RefusedRows.Summary;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.internal.effects.Subscription;
 import java.util.Optional;
 
 /** A table on one replica: it follows while this node leads, and reports its lag. Thread-safe. */
@@ -88,13 +88,16 @@ public final class ReplicaTable {
         Optional<EntryId> fence = published.fence();
         if (fence.isEmpty()) return TableLag.NONE;
         Known now = known;
-        if (!now.token().equals(fence.get())) return TableLag.unknown(Long.MAX_VALUE).within(kept, false);
+        if (!now.token().equals(fence.get())) {
+            return TableLag.unknown(Long.MAX_VALUE).within(kept, false);
+        }
         if (now.position() == null) return TableLag.unknown(now.sinceMillis()).within(kept, false);
         if (release.owesRefill(now.position())) return TableLag.unknown(Long.MAX_VALUE);
         Index applied = published.applied().at();
         TableLag lag = now.position().lag(applied, published.replica().orElseThrow().state().log());
         Summary aside = now.aside();
-        boolean unfinished = aside.waiting() || (kept.records() > 0 && shared.effects().pending().isFrozen());
+        boolean unfinished =
+                aside.waiting() || (kept.records() > 0 && shared.effects().pending().isFrozen());
         if (unfinished && lag.entries() == 0) {
             Optional<EntryId> last = Optional.of(now.position().entry());
             lag = new TableLag(1, last, now.position().progress().stampMillis(), Optional.empty());

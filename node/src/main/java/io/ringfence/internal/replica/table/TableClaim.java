@@ -161,8 +161,7 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
             own = own.with(Progress.at(group.origin(), log.base().stampMillis()), Refill.CHECK);
         }
         Optional<Long> startsHistory = found.history() ? Optional.empty() : Optional.of(0L);
-        boolean missed =
-                found.start() == Start.UNKNOWN || own.progress().index() < oldest.index();
+        boolean missed = found.start() == Start.UNKNOWN || own.progress().index() < oldest.index();
         if (found.start() == null && !missed) {
             return new Resumed(afterRelease(found, own), startsHistory);
         }

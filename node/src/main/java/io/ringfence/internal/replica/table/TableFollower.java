@@ -1,6 +1,5 @@
 package io.ringfence.internal.replica.table;
 
-import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.LeaderTask;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
@@ -13,6 +12,7 @@ import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.internal.replica.delivery.DeliveryRun;
 import io.ringfence.internal.replica.delivery.HandlerCalls;
+import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.effects.Backoff;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
@@ -248,7 +248,10 @@ final class TableFollower<S> {
     }
 
     private void logRefill(TablePosition found, TablePosition next) {
-        if (found.start() == null && found.history() && next.history() && next.progress().index() > found.progress().index()) {
+        if (found.start() == null
+                && found.history()
+                && next.history()
+                && next.progress().index() > found.progress().index()) {
             LOG.warn(
                     "the table {} of group {} refills, and its history has a gap from {} to {}."
                             + " These decisions were skipped, were lost by its database, or are"
@@ -384,7 +387,8 @@ final class TableFollower<S> {
         if (!reader.isKept(position.entry())) return;
         long passed = batch.to().progress().index() - batch.from().progress().index();
         long applied = shared.published().applied().at().value();
-        long restNanos = pace.afterBatch(tookNanos, System.nanoTime(), writesNanos(), passed, applied);
+        long restNanos =
+                pace.afterBatch(tookNanos, System.nanoTime(), writesNanos(), passed, applied);
         TimeUnit.NANOSECONDS.sleep(Math.min(restNanos, CHECK_NANOS));
     }
 
