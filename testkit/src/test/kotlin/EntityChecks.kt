@@ -61,6 +61,18 @@ class EntityChecks {
         assertThat(handled).containsExactly("A0", "A1", "A2")
     }
 
+    fun batchHandlersNeedNoTypeArgument() {
+        val run = MachineRun.entities(Seat(), Cart())
+        val handled = mutableListOf<String>()
+        val sales = EntityOutbox.batches("sales", Seat.Sold::class.java) { batch -> batch.mapTo(handled) { it.entityKey() } }
+        val rows = EntityOutbox.jdbcBatches("rows", Seat.Sold::class.java, PGSimpleDataSource()) { sql, batch -> sql.nativeSQL(batch[0].key()) }
+        run.submit(Seat::class.java, Seat.Hold("A1", "ann"))
+        run.submit(Seat::class.java, Seat.Buy("A1"))
+        run.deliver(sales)
+        assertThat(handled).containsExactly("A1")
+        assertThat(rows.fromOldest().name()).isEqualTo("rows")
+    }
+
     fun theTestkitChecksThem() {
         MachineCheck.ofEntities(::Seat, ::Cart)
             .commands { random ->

@@ -26,9 +26,11 @@ import io.ringfence.internal.Contexts;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.internal.replica.memory.MemoryBudget;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import java.nio.file.Path;
@@ -60,7 +62,6 @@ class EntityLimitsTest {
     private static final long TIMER_BYTES_MAX = 4 << 20;
     private static final int TIMERS_EACH = 200;
     private static final String LONG_NAME = "t".repeat(200);
-    private static final Duration BRIEFLY = Duration.ofSeconds(2);
     private static final Group<?, ?, ?> GROUP =
             Group.of("notes", new Notes()).withPartitions(2).withVoters("r1");
     private static final Group<?, Notes.Command, String> BOARD =
@@ -147,9 +148,13 @@ class EntityLimitsTest {
     }
 
     private static GroupEffects effects(Group<?, ?, ?> group, int partition) {
+        return context(group, partition).effects();
+    }
+
+    private static GroupContext context(Group<?, ?, ?> group, int partition) {
         var replica =
                 Internals.of(host.partitioned(group)).current().orElseThrow().replica(partition);
-        return Contexts.of(replica.orElseThrow()).effects();
+        return Contexts.of(replica.orElseThrow());
     }
 
     private static <T> List<T> allDone(
@@ -157,10 +162,6 @@ class EntityLimitsTest {
         return IntStream.range(0, count).mapToObj(request).toList().stream()
                 .map(TestMember::done)
                 .toList();
-    }
-
-    private static Outcome<String> submit(Notes.Command command, Duration within) {
-        return notes.submit(command, within).toCompletableFuture().join();
     }
 
     private static Rejection rejection(Outcome<?> outcome) {
@@ -194,33 +195,37 @@ class EntityLimitsTest {
     }
 
     @Test
-    void aFullOutboxIsOverloadedAndASessionWaitsForItsRoom() {
+    void publishedEventsWaitOutsideTheHeapBeyondTheLimitOfAnOutbox() {
         Notes.Command row = new Notes.Publish(key(0, "row"), "rows");
-        var imported = IntStream.range(0, 600).mapToObj(n -> notes.submit(row, TIMEOUT)).toList();
-        await(
-                () ->
-                        assertThat(effects(0).outbox("rows").sizeBytes())
-                                .isGreaterThanOrEqualTo(64 << 10));
 
-        Rejection late = rejection(submit(row, BRIEFLY));
+        assertThat(allDone(600, n -> notes.submit(row, TIMEOUT))).containsOnly("ok");
+
+        assertThat(effects(0).outbox("rows").sizeBytes()).isZero();
         RECEIVER.complete(null);
-
-        assertThat(late).isInstanceOf(Rejection.Overloaded.class);
-        assertThat(late.full()).isFalse();
-        assertThat(late.reason()).contains("the outbox rows is full");
-        assertThat(imported).map(TestMember::done).containsOnly("ok");
         await(() -> assertThat(RECEIVED).hasValue(600));
     }
 
     @Test
-    void anOutboxHoldsTheEventAndTheKeyButNotTheState() {
+    void anOutboxHoldsTheEventAndTheKeyButNotTheState() throws InterruptedException {
         String customer = key(1, "customer");
         done(notes.submit(new Notes.Write(customer, "address " + Notes.text(4_000)), TIMEOUT));
 
-        done(notes.submit(new Notes.Publish(customer, "unhandled"), TIMEOUT));
+        var published =
+                notes.submit(new Notes.Publish(customer, "unhandled"), TIMEOUT)
+                        .toCompletableFuture()
+                        .join();
 
-        await(() -> assertThat(effects(1).outbox("unhandled").size()).isOne());
-        assertThat(effects(1).outbox("unhandled").oldest().orElseThrow().event().utf8())
+        FeedReader reader =
+                FeedReader.await(
+                        context(GROUP, 1), ((Outcome.Done<String>) published).at().index());
+        assertThat(
+                        reader.after(
+                                        reader.feed().consumer("unhandled").orElseThrow(),
+                                        EventId.ZERO)
+                                .next()
+                                .event()
+                                .event()
+                                .utf8())
                 .contains("note/" + customer)
                 .doesNotContain("address")
                 .hasSizeLessThan(50);

@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -62,8 +63,10 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.actuate.health.StatusAggregator;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -87,6 +90,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
         })
 @DirtiesContext
 class StarterTest {
+    private static final List<String> WELCOMES = new CopyOnWriteArrayList<>();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final AtomicInteger CALLS = new AtomicInteger();
     private static final int GIVEN_UP = -1;
@@ -257,15 +261,37 @@ class StarterTest {
         EntityOutbox<Visits.Visit> pages(JdbcTemplate jdbc) {
             jdbc.execute("CREATE TABLE pages (name text, attempt int)");
             AtomicInteger calls = new AtomicInteger();
-            return EntityOutbox.jdbc(
+            return EntityOutbox.jdbcBatches(
                     "pages",
                     Visits.Visit.class,
                     jdbc.getDataSource(),
-                    (sql, key, next) -> {
+                    (sql, batch) -> {
                         jdbc.update(
-                                "INSERT INTO pages VALUES (?, ?)", key, calls.incrementAndGet());
+                                "INSERT INTO pages VALUES (?, ?)",
+                                batch.get(0).entityKey(),
+                                calls.incrementAndGet());
                         if (calls.get() == 1) throw new IllegalStateException("not yet");
                     });
+        }
+
+        /** The kind does not publish its events. */
+        @Bean
+        EntityOutbox<String> welcomes() {
+            return EntityOutbox.batches(
+                            "welcomes",
+                            String.class,
+                            batch -> batch.forEach(next -> WELCOMES.add(next.event())))
+                    .fromNow();
+        }
+
+        @Bean
+        ApplicationListener<ContextRefreshedEvent> firstGuest(
+                EntityClient<String, Guests.Greet, Boolean> guests) {
+            return started ->
+                    guests.submit(new Guests.Greet("zoe"), TIMEOUT)
+                            .toCompletableFuture()
+                            .join()
+                            .orElseThrow();
         }
 
         /**
@@ -392,6 +418,11 @@ class StarterTest {
                                         jdbc.queryForList(
                                                 "SELECT name || attempt FROM pages", String.class))
                                 .containsExactly("home2"));
+    }
+
+    @Test
+    void aConsumerGetsTheFirstWriteAfterTheStartOfItsContext() {
+        await(() -> assertThat(WELCOMES).contains("hello zoe"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica.delivery;
 
+import static io.ringfence.internal.replica.delivery.PositionCheck.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.outbox.internal.Position;
@@ -12,17 +13,21 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.internal.Founding;
 import io.ringfence.protocol.internal.GroupId;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedConsumer;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Log;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,9 +121,69 @@ class PositionCheckTest {
         assertThat(stop(check, resumed)).isEqualTo("none");
     }
 
+    /** The check of a consumer, by a transaction that knows the entries up to that index. */
+    private static PositionCheck consumer(
+            long at, long rewound, EventId written, Position... accepted) {
+        EntryId rewind = rewound == 0 ? EntryId.ZERO : EntryId.of(2, rewound);
+        var consumer =
+                new FeedConsumer(
+                        List.of("events.k"), EventId.ZERO, Index.ZERO, rewind, EventId.ZERO, 0);
+        Feed feed = Feed.of(List.of(), Map.of("out", consumer), 1, Index.ZERO);
+        return new PositionCheck(
+                check(false, Optional.empty()).founding(),
+                LOG,
+                EntryId.of(2, 1),
+                written,
+                new Backlog("out", PendingEffects.NONE.with(feed), Index.of(at), Optional.empty()),
+                List.of(accepted).stream().findFirst(),
+                Optional.empty());
+    }
+
+    private static Position withAnEvent(Position start) {
+        return new Position(event(2, 2), 20, start.owner());
+    }
+
+    @Test
+    void aRewindFencesEachEarlierTransactionBeforeAndAfterItsAcceptance() {
+        Position initial = new Position(EventId.ZERO, 0, Optional.empty());
+        PositionCheck first = consumer(2, 0, START);
+        Position old =
+                withAnEvent(
+                        first.resume(
+                                consumer(1, 0, EventId.ZERO).resume(initial, Map.of()), Map.of()));
+        PositionCheck later = consumer(3, 0, old.event());
+        assertThat(stop(later, old)).isEqualTo("none");
+
+        PositionCheck rewound = consumer(4, 4, EventId.ZERO);
+        Position fenced = rewound.resume(old, Map.of());
+        assertThat(stop(rewound, old)).isEqualTo("rewound");
+        assertThat(stop(rewound, initial)).isEqualTo("rewound");
+        assertThat(consumer(5, 4, EventId.ZERO).resume(fenced, Map.of())).isEqualTo(fenced);
+
+        Position accepted = consumer(5, 4, EventId.ZERO, fenced).resume(fenced, Map.of());
+        PositionCheck nextLeader = consumer(6, 4, EventId.ZERO);
+        assertThat(accepted.event()).isEqualTo(START);
+        assertThat(stop(nextLeader, accepted)).isEqualTo("none");
+
+        PositionCheck writing = consumer(7, 4, START);
+        Position rebuilt = withAnEvent(writing.resume(accepted, Map.of()));
+        assertThat(stop(writing, rebuilt)).isEqualTo("none");
+        assertThat(stop(nextLeader, rebuilt)).isEqualTo("foreign");
+        for (Position each : List.of(fenced, accepted, rebuilt)) {
+            assertThat(List.of(stop(first, each), stop(later, each))).containsOnly("foreign");
+        }
+        assertThat(stop(writing, old)).as("a database from before the rewind").isEqualTo("gap");
+        assertThat(stop(consumer(9, 0, EventId.ZERO), rebuilt))
+                .as("added again")
+                .isEqualTo("rewound");
+        assertThat(stop(consumer(9, 8, EventId.ZERO, fenced), fenced))
+                .as("rewound again")
+                .isEqualTo("rewound");
+    }
+
     private static String stop(PositionCheck check, Position found) {
         try {
-            check.resume(found, Map.of());
+            check.unlessFenced(check.resume(found, Map.of()));
             return "none";
         } catch (PositionCheck.Mismatch e) {
             return e.kind;
