@@ -371,15 +371,19 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     }
 
     private void acknowledge(OutboxEvent event, Optional<Payload> command)
-            throws InterruptedException {
+            throws InterruptedException, HandlerCalls.Unwanted {
         // If the command is rejected, its event is the oldest one, which skip removes.
         acknowledgeHandled();
         commit(
                 waiting.withCommandFor(new Acknowledgement(outbox.name(), event.id()), event),
                 command);
+        if (event.id().isAfter(acknowledged)) throw new HandlerCalls.Unwanted();
     }
 
-    /** Repeats the acknowledgement until it is committed. The handler is not called again. */
+    /**
+     * Repeats the acknowledgement until it is committed, and does not call the handler again. A
+     * rejected command is given up if the delivery has to start again.
+     */
     private void commit(Acknowledgement done, Optional<Payload> command)
             throws InterruptedException {
         EventId upTo = done.upTo();
@@ -391,6 +395,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                     && (o.rejection() instanceof Rejection.Failed
                             || o.rejection().full()
                             || OutboxQueue.isCauseOf(o.rejection()))) {
+                if (!waiting.isCurrent()) return;
                 String why =
                         "the command for event "
                                 + upTo
