@@ -101,6 +101,10 @@ final class DataFormatSamples {
                 "EntriesAppended-messages",
                 new Event.EntriesAppended(
                         Samples.PREVIOUS, EntrySamples.messageEntries(), Samples.COMMIT));
+        all.put(
+                "EntriesAppended-feed",
+                new Event.EntriesAppended(
+                        Samples.PREVIOUS, EntrySamples.feedEntries(), Samples.COMMIT));
         all.put("SnapshotTaken-steps", new Event.SnapshotTaken(AFTER_STEPS, EntryId.of(3, 1)));
         Content shaped = new Content.VersionRaised(2, 4, false, SHAPE);
         all.put(

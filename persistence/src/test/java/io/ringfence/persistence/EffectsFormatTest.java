@@ -24,7 +24,10 @@ import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.session.Sessions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -177,6 +180,40 @@ class EffectsFormatTest {
         Entry command =
                 Entry.of(ID, 5, new Content.Command(Payload.utf8("c"), Optional.empty(), metadata));
         assertThat(EntryCodec.decode(EntryCodec.encode(command))).isEqualTo(command);
+    }
+
+    @Test
+    void theFeedHasTheseBytesInASnapshot() throws IOException {
+        PendingEffects pending = PendingEffects.NONE;
+        for (Entry entry : EntrySamples.feedEntries()) {
+            Content.Decided content = (Content.Decided) entry.content();
+            pending =
+                    pending.after(entry.id(), content.feed())
+                            .after(entry.id(), 5, List.of(), content.effects());
+            byte[] bytes = EntryCodec.encode(entry);
+            assertThat(Proto.Entry.parseFrom(bytes).toByteArray()).isEqualTo(bytes);
+        }
+        List<byte[]> records = new ArrayList<>();
+        EffectsCodec.encode(pending).forEach(part -> part.forEachRemaining(records::add));
+
+        assertThat(EffectsCodec.decode(records.iterator())).isEqualTo(pending);
+        assertThat(records)
+                .map(HexFormat.of()::formatHex)
+                .isEqualTo(Files.readAllLines(Path.of("src/test/resources/golden/feed.hex")));
+    }
+
+    @Test
+    void aRequestKeepsTheRewindThatItsSenderKnew() {
+        for (EntryId rewound : List.of(EntryId.ZERO, ID)) {
+            Acknowledgement request =
+                    new Acknowledgement("o", new EventId(ID, 1))
+                            .with(
+                                    new Acknowledgement.Detail(
+                                            Optional.of(rewound), List.of(), List.of()));
+            Payload bytes = EffectsCodec.encode(request, Optional.empty());
+
+            assertThat(EffectsCodec.acknowledge(1, bytes).acknowledgement()).isEqualTo(request);
+        }
     }
 
     @Test

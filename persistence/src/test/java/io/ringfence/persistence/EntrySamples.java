@@ -5,13 +5,20 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.Acknowledgement;
+import io.ringfence.protocol.internal.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.FeedChange;
+import io.ringfence.protocol.internal.effects.Metadata;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.Sent;
+import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Entries of every kind of content. */
 final class EntrySamples {
@@ -102,6 +109,37 @@ final class EntrySamples {
                                         List.of(
                                                 Sent.parked(
                                                         Payload.utf8("credit"), "it throws"))))));
+    }
+
+    /** A subscription, records in the direct encoding, and each request that changes the feed. */
+    static List<Entry> feedEntries() {
+        EventId id = new EventId(EntryId.of(7, 42), 0);
+        OutboxEvent event = new OutboxEvent(id, 5, Payload.utf8("x"), -2, Metadata.NONE);
+        List<Subscription> subscribed =
+                List.of(
+                        Subscription.toEvents("o", List.of("a", "b"), true),
+                        Subscription.keeping("a", Long.MAX_VALUE));
+        List<Content> all = new ArrayList<>();
+        all.add(fed(subscribed, new FeedChange.Append(0, 0, 0, 1, 60)));
+        all.add(fed(List.of(), new FeedChange.Append(0, 1, 60, 1, 300)));
+        for (Acknowledgement each :
+                List.of(
+                        Acknowledgement.of(Kind.UP_TO, "o", id),
+                        Acknowledgement.of(Kind.REWIND, "o", EventId.ZERO),
+                        Acknowledgement.of(Kind.TAKE, "o", id)
+                                .with(Acknowledgement.Detail.ofEvents(List.of(event.again()))),
+                        Acknowledgement.of(Kind.REMOVE, "gone", EventId.ZERO),
+                        Acknowledgement.erasing(List.of("a/\u00fc"), id))) {
+            all.add(Content.Decided.of(List.of(), EntryEffects.NONE.acknowledging(each)));
+        }
+        return IntStream.range(0, all.size())
+                .mapToObj(i -> Entry.of(EntryId.of(7, 42 + i), 1_700_000_000_000L, all.get(i)))
+                .toList();
+    }
+
+    private static Content fed(List<Subscription> subscribed, FeedChange.Append append) {
+        return Content.Decided.of(List.of(Payload.utf8("x")), EntryEffects.NONE)
+                .feeding(EntryEffects.NONE, new FeedChange(subscribed, -2, List.of(append)));
     }
 
     static List<Entry> stepEntries() {

@@ -17,8 +17,12 @@ import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.DeadLetter;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.FeedChange;
+import io.ringfence.protocol.internal.effects.Metadata;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.Sent;
+import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
 import java.lang.reflect.ParameterizedType;
@@ -54,6 +58,11 @@ class EntryFieldsTest {
     private static final EventId EVENT = new EventId(ID, 0);
     private static final DeadLetter.Cause CAUSE = new DeadLetter.Cause(1, "e");
 
+    private static final FeedChange.Append APPEND =
+            new FeedChange.Append(1, 1L << 40, 1L << 50, 2, 300);
+    private static final Subscription KEPT = Subscription.keeping("k", 1);
+    private static final OutboxEvent TAKEN = new OutboxEvent(EVENT, 1, BYTES, 1, Metadata.NONE);
+
     /** "command", "decision" and "retry" have the direct encoding until a field changes. */
     private static final Map<String, Content> SAMPLES =
             Map.ofEntries(
@@ -72,6 +81,13 @@ class EntryFieldsTest {
                     entry("readmission", new Content.Readmitted(R1, LIFE)),
                     entry("change", new Content.MembersChanged(jointMembers())));
 
+    /** Those of data format 6. "records" has the direct encoding. */
+    private static final Map<String, Content> FEED_SAMPLES =
+            Map.of(
+                    "records", fed(EntryEffects.NONE, List.of()),
+                    "subscription", fed(EntryEffects.NONE, List.of(KEPT)),
+                    "take", fed(taking(), List.of()));
+
     /** What is put into an optional, a list or a map, or replaces a value without fields. */
     private static final Map<Type, Object> VALUES =
             Map.ofEntries(
@@ -81,6 +97,10 @@ class EntryFieldsTest {
                     entry(Incarnation.class, LIFE),
                     entry(Members.Aim.class, Members.Aim.NONE),
                     entry(InSession.class, SESSION),
+                    entry(EntryId.class, ID),
+                    entry(FeedChange.Append.class, APPEND),
+                    entry(Subscription.class, KEPT),
+                    entry(OutboxEvent.class, TAKEN),
                     entry(Acknowledgement.class, new Acknowledgement(LONG, EVENT)),
                     entry(ScheduledTimer.class, new ScheduledTimer(LONG, 1)),
                     entry(Sent.class, Sent.to(1, BYTES)));
@@ -91,13 +111,28 @@ class EntryFieldsTest {
                     // A rejection has no effects.
                     "delivery.refusal",
                     "death.refusal",
+                    "take.refusal",
+                    "records.refusal",
+                    "subscription.refusal",
                     // Only a decision that publishes has an origin.
                     "decision.effects.origin",
                     "retry.effects.origin",
+                    "records.effects.origin",
+                    "subscription.effects.origin",
+                    "take.effects.origin",
+                    // Only an entry with records has their origin.
+                    "decision.feed.origin",
+                    "retry.feed.origin",
+                    "delivery.feed.origin",
+                    "death.feed.origin",
                     // Only a dead letter has a cause, and no read model has written it.
                     "delivery.effects.acknowledged.cause.attempts",
                     "delivery.effects.acknowledged.cause.error",
                     "death.effects.acknowledged.written",
+                    "take.effects.acknowledged.written",
+                    // A taken event is at the place where it was published.
+                    "take.effects.acknowledged.detail.events.stampMillis",
+                    "take.effects.acknowledged.detail.events.firstStampMillis",
                     // A message is parked at its first attempt.
                     "delivery.effects.sent.failure.attempts",
                     "death.effects.sent.failure.attempts");
@@ -134,6 +169,17 @@ class EntryFieldsTest {
                 EntryEffects.of(List.of("c"), List.of(new ScheduledTimer("t", 1)), List.of("o"))
                         .acknowledging(acknowledgement)
                         .sending(List.of(Sent.parked(BYTES, "e"))));
+    }
+
+    private static Content fed(EntryEffects effects, List<Subscription> subscribed) {
+        return Content.Decided.of(List.of(BYTES), effects)
+                .feeding(effects, new FeedChange(subscribed, -1, List.of(APPEND)));
+    }
+
+    private static EntryEffects taking() {
+        return EntryEffects.NONE.acknowledging(
+                Acknowledgement.of(Acknowledgement.Kind.TAKE, "o", EVENT)
+                        .with(Acknowledgement.Detail.ofEvents(List.of(TAKEN))));
     }
 
     private static Members jointMembers() {
@@ -208,7 +254,9 @@ class EntryFieldsTest {
     /** The paths of the fields for which the sample and the changed sample meet the condition. */
     private static List<String> fieldsWhere(BiPredicate<Content, Content> condition) {
         List<String> paths = new ArrayList<>();
-        SAMPLES.forEach(
+        Map<String, Content> all = new TreeMap<>(SAMPLES);
+        all.putAll(FEED_SAMPLES);
+        all.forEach(
                 (name, sample) ->
                         changes(name, sample.getClass(), sample)
                                 .filter(each -> !IMPOSSIBLE.contains(each.path()))
