@@ -102,8 +102,9 @@ final class GrowthLedger {
                 growth = SimGrowth.found(entry.id());
                 if (growth == Growth.NONE && !command.message()) checkUpdate(n, entry, level);
             }
-            // A message may use the heap up to the last mark.
-            if (command.message() && growth == Growth.GROWS) growth = Growth.UNKNOWN;
+            // A message may use the heap up to the last mark, and a consumer's command the disk.
+            boolean frees = command.message() || (isOfConsumer(c) && isOfDisk(n));
+            if (frees && growth == Growth.GROWS) growth = Growth.UNKNOWN;
         } else if (wasSent(command, log, Index.of(at.value() - 1))) {
             if (!fits(growth, level)) add("retries in a full group");
             return;
@@ -115,13 +116,25 @@ final class GrowthLedger {
         add("commands taken by a full group");
     }
 
+    private static boolean isOfConsumer(Content.Decided c) {
+        return c.effects()
+                .acknowledged()
+                .filter(a -> SimConsumers.NAMES.contains(a.outbox()))
+                .isPresent();
+    }
+
     /** The levels of a run are all of heaps, or all of disks. */
+    private static boolean isOfDisk(SimNode n) {
+        return n.leader.replication().orElseThrow().progress().values().stream()
+                .anyMatch(p -> p.heap().reading().disk().isPresent());
+    }
+
     private void checkUpdate(SimNode n, Entry entry, HeapLevel level) {
-        boolean ofDisk =
-                n.leader.replication().orElseThrow().progress().values().stream()
-                        .anyMatch(p -> p.heap().reading().disk().isPresent());
         Ledger.check(
-                !ofDisk || level != HeapLevel.CRITICAL, DISK, "an update of equal size", entry);
+                !isOfDisk(n) || level != HeapLevel.CRITICAL,
+                DISK,
+                "an update of equal size",
+                entry);
     }
 
     private void onRejected(Command command, Log log, Index end, HeapLevel level) {

@@ -3,12 +3,15 @@ package io.ringfence.protocol.internal.simulation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.message.Local;
+import io.ringfence.protocol.internal.message.MachineMessage;
 import io.ringfence.protocol.internal.message.MembershipMessage;
 import io.ringfence.protocol.internal.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /**
  * Sends the requests of clients and operators to a leader. {@link SimClients} gets the outcomes.
@@ -45,6 +48,21 @@ final class SimCalls {
         payloads++;
         Payload payload = Payload.utf8("c" + payloads);
         world.leaders().tell(n, ledger.sessions().next(ledger.onInvoked(), payload));
+    }
+
+    /** The node delivers events of that consumer, or the operator changes the consumer. */
+    void feed(SimNode n, boolean operates, String name, long chance) {
+        SimConsumers consumers = ledger.decisions().consumers();
+        SplittableRandom dice = new SplittableRandom(chance);
+        var request =
+                operates ? consumers.operate(n, name, dice) : consumers.deliver(n, name, dice);
+        if (request.isEmpty()) return;
+        Acknowledgement what = request.get().acknowledgement();
+        world.leaders()
+                .tell(
+                        n,
+                        new MachineMessage.Acknowledge(
+                                ledger.onInvoked(), what, request.get().command()));
     }
 
     void mark(SimNode n, Index purgesUpTo) {

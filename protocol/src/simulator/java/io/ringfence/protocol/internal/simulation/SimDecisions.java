@@ -53,6 +53,7 @@ final class SimDecisions {
     private final Map<SimNode, EntryId> wanted = new HashMap<>();
     private final Map<SimNode, Offered> offered = new HashMap<>();
     private final SimEffects effects = new SimEffects();
+    private final SimConsumers consumers = new SimConsumers(effects);
     private final SimReads reads = new SimReads();
     private final SimStoredTimers storedTimers = new SimStoredTimers(effects.owners());
     private SimGrowth.Decider decider = SimDecisions::decide;
@@ -79,6 +80,10 @@ final class SimDecisions {
 
     SimStoredTimers storedTimers() {
         return storedTimers;
+    }
+
+    SimConsumers consumers() {
+        return consumers;
     }
 
     SimEffects effects() {
@@ -110,6 +115,7 @@ final class SimDecisions {
         formats.subList(index, formats.size()).clear();
         kinds.subList(index, kinds.size()).clear();
         effects.cutAfter(index);
+        consumers.cutAfter(index);
         if (decider instanceof Machine machine) machine.cutAfter(index);
     }
 
@@ -119,6 +125,7 @@ final class SimDecisions {
         states.add(after(before, entry));
         int kind = entry.content() instanceof Content.Decided c ? SimRelease.kindOf(c.events()) : 0;
         kinds.add(Math.max(kind, newestKind(kinds.size())));
+        consumers.commit(entry);
         effects.commit(entry);
         if (decider instanceof Machine machine) machine.commit(entry);
         formats.add(
@@ -158,12 +165,14 @@ final class SimDecisions {
 
     private SpeculativeState at(SimNode n, long applied) {
         Decider<EntryId> plain = n.release.decider(reads.before(decider));
-        if (!storedTimers.isActive()) return at(plain, stateAfter(applied), applied);
+        if (!storedTimers.isActive()) {
+            return at(consumers.around(plain, n), stateAfter(applied), applied);
+        }
         // The replica has either applied the whole log, or was just restored from a snapshot.
         SimTimerStore timers = effects.storedAfter(applied);
         if (applied % 2 == 0) timers = timers.restored();
         var state = new SimStoredTimers.State(stateAfter(applied), timers);
-        return at(storedTimers.around(plain, n), state, applied);
+        return at(consumers.around(storedTimers.around(plain, n), n), state, applied);
     }
 
     private <S> SpeculativeState at(Decider<S> machine, S state, long applied) {

@@ -162,6 +162,10 @@ final class SimEffects {
         return applied == 0 ? START : steps.get((int) applied - 1);
     }
 
+    boolean isCommitted(EntryId id) {
+        return id.index().value() <= steps.size() && step(id.index().value()).id().equals(id);
+    }
+
     PendingEffects after(long applied) {
         return step(applied).pending();
     }
@@ -174,6 +178,7 @@ final class SimEffects {
         Step before = step(steps.size());
         if (!(entry.content() instanceof Content.Decided c)
                 || (c.effects().isEmpty()
+                        && c.feed().isEmpty()
                         && before.timers().isEmpty()
                         && SimTimerStore.changes(c.events()).isEmpty())) {
             steps.add(
@@ -191,6 +196,7 @@ final class SimEffects {
                 new Step(
                         entry.id(),
                         before.pending()
+                                .after(entry.id(), c.feed())
                                 .after(
                                         entry.id(),
                                         entry.stampMillis(),
@@ -340,10 +346,7 @@ final class SimEffects {
         if (next.isEmpty()) return List.of(tick);
         EventId event = next.get();
         long index = event.entry().index().value();
-        Ledger.check(
-                index <= steps.size() && step(index).id().equals(event.entry()),
-                COMMITTED,
-                event::toString);
+        Ledger.check(isCommitted(event.entry()), COMMITTED, event::toString);
         for (EventId earlier : step(index).outbox()) {
             Ledger.check(
                     earlier.equals(event) || delivered.contains(earlier),

@@ -87,7 +87,13 @@ final class SimNode {
     /** What the process runs, or will run from its next start. */
     SimRelease release = SimRelease.NONE;
 
-    /** The rules of a process that has a release; otherwise null. */
+    /** What the process declares: an index into {@link SimConsumers#RELEASES}. */
+    int consumers;
+
+    /** The process knows only the data format before the feed. */
+    boolean isOldBuild;
+
+    /** The rules of a process that has a release, or is an old build; otherwise null. */
     ReplicaRules rules;
 
     /** Its release was refused, and replaced by the one that its log needs. */
@@ -127,6 +133,12 @@ final class SimNode {
         this.host = host;
         this.taker = taker;
         this.state = ReplicaState.blank(id);
+    }
+
+    /** Takes effect at the next start. */
+    void declare(int release) {
+        consumers = release;
+        isOldBuild = release == SimConsumers.OLD_BUILD;
     }
 
     /** The state that replaying the journal gives. */

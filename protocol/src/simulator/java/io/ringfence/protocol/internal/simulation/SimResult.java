@@ -8,6 +8,7 @@ final class SimResult {
         Ledger ledger = run.world().ledger();
         run.world().times().counts().forEach(run::count);
         run.world().growth().counts().forEach(run::count);
+        ledger.decisions().consumers().ledger().counts().forEach(run::count);
         run.count("rule steps", run.world().replicas().steps() + run.world().leaders().steps());
         run.count("entries committed", ledger.committedEntries());
         run.count("writes done", ledger.done());

@@ -8,6 +8,7 @@ import io.ringfence.protocol.internal.values.Roster;
 /** The roster and the replica's rules with which each simulated process is configured. */
 final class SimRules {
     private static final Roster JOINING = Roster.joining("g");
+    private static final int BEFORE_FEED = 5;
 
     private final SafetyRules safety;
     private final SimSettings configured;
@@ -52,8 +53,13 @@ final class SimRules {
         return n.joins ? joiner : founder;
     }
 
-    /** A process that has a release runs that release's program. */
+    /** A process that has a release runs that release's program, maybe in an old build. */
     void onStarted(SimNode n) {
-        if (n.release.number() > 0) n.rules = rulesWith(roster(n), n.release.program());
+        boolean released = n.release.number() > 0;
+        Program program = released ? n.release.program() : configured.program();
+        if (n.isOldBuild) {
+            program = new Program(false, 1, BEFORE_FEED, program.shape(), n.release.manual());
+        }
+        n.rules = released || n.isOldBuild ? rulesWith(roster(n), program) : null;
     }
 }

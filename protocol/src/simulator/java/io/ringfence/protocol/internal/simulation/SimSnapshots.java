@@ -56,6 +56,7 @@ final class SimSnapshots {
             n.store.jobs.add(new SimStore.Notify(new Local.FingerprintTaken(taken)));
         } else if (action instanceof Action.TakeSnapshot a) {
             ledger.snapshots().onPosition(n, a.at());
+            ledger.decisions().consumers().onSnapshot(n, a.at().id());
             // The state is immutable, so entries applied meanwhile do not affect it.
             boolean sized = world.settings().tuned();
             long bytes = sized ? 100L << (a.at().index().value() / 16 % 5) : SimStore.BYTES;

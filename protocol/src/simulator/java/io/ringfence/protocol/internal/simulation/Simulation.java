@@ -24,6 +24,8 @@ final class Simulation extends SimTurns {
     /** The features of every run, in the order in which they are called. */
     static final List<Function<Simulation, SimFeature>> FEATURES =
             List.of(
+                    // The first one, because the next may commit entries before the start.
+                    SimFeed::new,
                     SimOldLog::new,
                     SimLoad::new,
                     SimClocks::new,

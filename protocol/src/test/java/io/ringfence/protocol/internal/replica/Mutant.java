@@ -560,6 +560,10 @@ public enum Mutant {
                     return computed.index().equals(applied.index());
                 }
             }),
+    /** An acknowledgement from before a rewind counts. */
+    REWIND_UNSEEN(FeedMutants.REWIND_UNSEEN),
+    /** A handler's command for an event that a rewind repeats is decided. */
+    REPEAT_DECIDED(FeedMutants.REPEAT_DECIDED),
     /** The leader's own wall clock is the agreed time. */
     TIME_BY_THE_LEADER(ClockMutants.TIME_BY_THE_LEADER),
 

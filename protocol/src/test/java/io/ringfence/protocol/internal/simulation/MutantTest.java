@@ -91,6 +91,10 @@ class MutantTest {
     private static final Set<Mutant> OF_RELEASES =
             EnumSet.range(Mutant.ACTIVE_SHAPE_IGNORED, Mutant.OPERATOR_NOT_AWAITED);
 
+    /** Only runs with a feed can find these. */
+    private static final Set<Mutant> OF_FEEDS =
+            EnumSet.of(Mutant.REWIND_UNSEEN, Mutant.REPEAT_DECIDED);
+
     static Stream<Mutant> foundByChance() {
         return EnumSet.complementOf(EnumSet.copyOf(SCRIPTED)).stream();
     }
@@ -135,6 +139,10 @@ class MutantTest {
             draws.with("full disks", true).with("decisions", true);
         }
 
+        draws.with(SimFeed.FEATURE, OF_FEEDS.contains(mutant));
+        if (OF_FEEDS.contains(mutant)) {
+            draws.with("decisions", true).with(SimSettings.NEWEST_FORMAT, true);
+        }
         draws.with("releases", OF_RELEASES.contains(mutant));
         draws.with("entities", mutant == Mutant.ROLLBACK_ACTIVATED);
         if (OF_RELEASES.contains(mutant)) draws.with("decisions", true);

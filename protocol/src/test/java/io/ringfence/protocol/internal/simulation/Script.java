@@ -142,6 +142,11 @@ final class Script {
             case "file" -> node(w[1]).hasFile = true;
             case "store-timers" -> world.ledger().decisions().storedTimers().activate();
             case "timers-by-key" -> world.ledger().decisions().effects().owners().activate();
+            case "feed" -> world.ledger().decisions().consumers().activate();
+            case "declare" -> node(w[1]).declare(Integer.parseInt(w[2]));
+            case "consume", "operate" ->
+                    world.calls()
+                            .feed(node(w[1]), w[0].equals("operate"), w[2], Long.parseLong(w[3]));
             case "break-read" -> world.ledger().decisions().reads().failNext(true);
             case "mend-read" -> world.ledger().decisions().reads().failNext(false);
             case "hide-log-limit" -> node(w[1]).hidesLogLimit = true;

@@ -70,7 +70,7 @@ final class SimPartitions {
         this.zoned = draws.has("zones", 60);
         // The placement chooses the members, and an operator recovers all groups at once.
         draws.with("membership changes", false).with("disasters", false);
-        draws.with("releases", false);
+        draws.with("releases", false).with(SimFeed.FEATURE, false);
         draws.with("effects", true).with(SimOldLog.FEATURE, false);
         // A real table is idle between its changes.
         draws.with("clients", draws.has("busy table", 25));

@@ -61,6 +61,15 @@ class SimulationTest {
             Map.ofEntries(
                     Map.entry("timestamps from reservations", 100),
                     Map.entry("membership changes", 100),
+                    Map.entry("feed events delivered", 200),
+                    Map.entry("feed events delivered again", 20),
+                    Map.entry("feed requests TAKE", 50),
+                    Map.entry("feed requests REMOVE", 3),
+                    Map.entry("feeds started with events in the heap", 1),
+                    Map.entry("reads of feed segments", 100),
+                    Map.entry("commands of consumers", 20),
+                    Map.entry("kept events expired", 20),
+                    Map.entry("kept events of late consumers", 10),
                     Map.entry("timers postponed", 25),
                     Map.entry("stored timers due", 50),
                     Map.entry("reads of stored timers", 25),
@@ -188,11 +197,33 @@ class SimulationTest {
         assertFound(SimReads.NO_ENTRY, w -> w.ledger().decisions().reads().refuseOnFailure());
     }
 
+    @Test
+    void aLeaderThatLogsOnlyWhatItsNodeDeclaresIsFound() {
+        assertFound(
+                FeedLedger.KEPT,
+                true,
+                w -> w.ledger().decisions().consumers().logOnlyWhatIsDeclared());
+    }
+
+    @Test
+    void aFloorThatFollowsTheFastestConsumerIsFound() {
+        assertFound(
+                FeedLedger.KEPT,
+                true,
+                w -> w.ledger().decisions().consumers().records().followFastestConsumer());
+    }
+
     private static void assertFound(String property, Consumer<SimCluster> bug) {
+        assertFound(property, false, bug);
+    }
+
+    private static void assertFound(String property, boolean feed, Consumer<SimCluster> bug) {
         assertThatThrownBy(
                         () -> {
                             for (long seed = 1; seed <= 10; seed++) {
                                 SimChance draws = new SimChance(seed).with("effects", true);
+                                draws.with(SimFeed.FEATURE, feed);
+                                if (feed) draws.with(SimSettings.NEWEST_FORMAT, true);
                                 Simulation simulation = new Simulation(SafetyRules.ALL, draws);
                                 bug.accept(simulation.world());
                                 simulation.run();
