@@ -62,9 +62,11 @@ class StateTableTest {
     private static final Group<?, ?, ?> SHOP =
             Group.of("shop", new Page(), new Shop.Stock()).withPartitions(2).withVoters("r1");
 
-    /** Has no history, so its leader logs splices. */
+    /** Its ledgers have no history, so its leader logs their splices. */
     private static final Group<?, ?, ?> BOOKS =
-            Group.of("books", new Ledger.First()).withPartitions(1).withVoters("r1");
+            Group.of("books", new Ledger.First(), new Customers.First())
+                    .withPartitions(1)
+                    .withVoters("r1");
 
     private static final Duration YEAR = Duration.ofDays(365);
 
@@ -412,6 +414,8 @@ class StateTableTest {
         ((EntityStorage) replica.storage()).files().limitHeap(0);
         var table = StateTable.of("ledgers", Ledger.First.class, model.source());
         added.add(books.addTable(table));
+        var ofAnotherKind = StateTable.of("readers", Customers.First.class, model.source());
+        added.add(books.addTable(ofAnotherKind.withHistory(YEAR)));
         List<Ledger.Lines> states = new ArrayList<>(List.of(new Ledger.First().empty()));
         String sum = "SELECT state->>'sum' FROM ledgers";
 
@@ -569,6 +573,27 @@ class StateTableTest {
         awaitCaughtUp("copied");
         awaitCaughtUp("pages");
         assertThat(rows("copied")).isEqualTo(rows("pages"));
+    }
+
+    @Test
+    void aPositionThatACopyOfTheDisksHasWrittenIsFoundInTheFeed() {
+        Registration first = add(table("forked").withHistory(YEAR));
+        awaitCaughtUp("forked");
+        first.close();
+        write("fork", "ours");
+        awaitCaughtUp("pages");
+        model.execute(
+                """
+                UPDATE ringfence_table_position own SET position = jsonb_set(own.position,
+                  '{progress}', other.position->'progress' || '{"changedMillis": 1}')
+                FROM ringfence_table_position other
+                WHERE own.table_name = 'forked'
+                  AND other.name = replace(own.name, 'forked', 'pages')
+                """);
+        compact();
+
+        add(table("forked").withHistory(YEAR));
+        await(() -> assertThat(statuses("forked")).anyMatch(each -> each.stopped().isPresent()));
     }
 
     @Test

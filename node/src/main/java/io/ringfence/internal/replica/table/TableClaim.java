@@ -160,6 +160,9 @@ record TableClaim(Claimant group, Span log, Writer writer, boolean history, bool
         if (found.start() == Start.HANDED_OVER) {
             own = own.with(Progress.at(group.origin(), log.base().stampMillis()), Refill.CHECK);
         }
+        if (log.complete() && own.progress().index() < oldest.index()) {
+            own = own.with(oldest, own.refill());
+        }
         Optional<Long> startsHistory = found.history() ? Optional.empty() : Optional.of(0L);
         boolean missed = found.start() == Start.UNKNOWN || own.progress().index() < oldest.index();
         if (found.start() == null && !missed) {

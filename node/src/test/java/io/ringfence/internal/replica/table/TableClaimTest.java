@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A group that was restored from a frozen backup finds the positions of another group. */
+/** Where a leader continues: after the positions of another group, and below the feed's floor. */
 class TableClaimTest {
     private static final EntryId ORIGIN = EntryId.of(1_000, 1_000);
     private static final long BACKUP_MILLIS = 500;
@@ -78,5 +78,25 @@ class TableClaimTest {
         assertThat(resume(claim, frozen(400), outdated).position().refill().rewrites()).isTrue();
         assertThat(resume(claim, frozen(400), frozen(450, "layout", false)).gapSinceMillis())
                 .contains(0L);
+    }
+
+    private static TableClaim.Resumed resumeBelow(Progress floor, boolean complete, Progress at) {
+        var group = new TableClaim.Claimant("new", 3, EntryId.ZERO, false);
+        var log = new TableClaim.Span(LATER, LATER, Optional.of(floor), complete);
+        var found = new TablePosition("new", null, 3, "layout", "code", true, at, null);
+        return new TableClaim(group, log, WRITER, true, false).resume(found);
+    }
+
+    @Test
+    void onlyAFloorThatHasPassedDecisionsMakesAGap() {
+        Progress early = Progress.at(EntryId.of(1, 2), 100);
+        Progress floor = Progress.at(EntryId.of(1, 5), 200);
+
+        assertThat(resumeBelow(early, false, floor).gapSinceMillis()).isEmpty();
+        assertThat(resumeBelow(floor, false, floor).position().refill()).isNull();
+        assertThat(resumeBelow(floor, false, early).gapSinceMillis()).contains(100L);
+        assertThat(resumeBelow(floor, false, early).position().entry()).isEqualTo(floor.entry());
+        assertThat(resumeBelow(floor, true, early).gapSinceMillis()).isEmpty();
+        assertThat(resumeBelow(floor, true, early).position().entry()).isEqualTo(floor.entry());
     }
 }
