@@ -138,13 +138,21 @@ public final class EntityRun {
             Kind<S, ?, ?, ?> kind, String prefix, String after, int limit) {
         TreeMap<String, S> states = new TreeMap<>();
         for (EntityMap partition : run.states()) {
-            EntityRange range =
-                    EntityRange.read(
-                            partition, kind.name(), prefix, after, limit, Integer.MAX_VALUE);
-            for (EntityRange.Item each : range.items()) {
-                states.put(
-                        each.key(),
-                        kind.state(EntityIds.of(kind.name(), each.key()), each.state()));
+            EntityRange range = new EntityRange(List.of(), true, after);
+            for (int left = limit; left > 0 && range.more(); left -= range.items().size()) {
+                range =
+                        EntityRange.read(
+                                partition,
+                                kind.name(),
+                                prefix,
+                                range.lastKey(),
+                                left,
+                                Integer.MAX_VALUE);
+                for (EntityRange.Item each : range.items()) {
+                    states.put(
+                            each.key(),
+                            kind.state(EntityIds.of(kind.name(), each.key()), each.state()));
+                }
             }
         }
         while (states.size() > limit) states.pollLastEntry();
@@ -186,13 +194,17 @@ public final class EntityRun {
     }
 
     /**
-     * See {@link MachineRun#deliver}. A command that the handler returns may stay in flight.
+     * See {@link MachineRun#deliver}. A command that the handler returns may stay in flight. An
+     * outbox with {@code fromNow} or {@code fromOldest} gets all events since the start of the run.
+     * An entity that is created again continues its sequence numbers, as in a kind with a consumer.
      *
      * @throws Exception what the handler throws
      */
     public void deliver(EntityOutbox<?> outbox) throws Exception {
+        var stored = EntityOutboxes.of(outbox, machine);
         for (var partition : run.partitions()) {
-            partition.deliver(EntityOutboxes.of(outbox, machine));
+            if (EntityOutboxes.subscription(stored).isPresent()) partition.consume(stored);
+            else partition.deliver(stored);
         }
     }
 

@@ -6,6 +6,7 @@ import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.entity.Entity;
+import io.ringfence.internal.replica.entity.EntityEvent;
 import io.ringfence.internal.replica.entity.EntityMachine;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.outbox.Outbox;
@@ -17,6 +18,7 @@ import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.PendingEffects;
@@ -62,6 +64,12 @@ public final class MachineRun<S, C, E, R> {
     private final List<E> events = new ArrayList<>();
     private final Map<String, List<E>> published = new HashMap<>();
 
+    /** All logged events, for the consumers of entities. */
+    private final List<OutboxEvent> feed = new ArrayList<>();
+
+    /** How many of them each consumer has passed. */
+    private final Map<String, Integer> positions = new HashMap<>();
+
     /** The sent messages whose decisions have thrown. */
     private final Set<EventId> parked = new HashSet<>();
 
@@ -103,7 +111,11 @@ public final class MachineRun<S, C, E, R> {
      */
     public static EntityRun entities(Entity<?, ?, ?, ?>... kinds) {
         EntityMachine machine = EntityMachine.of(List.of(kinds));
-        return new EntityRun(machine, partitioned(machine, EntityRun.PARTITIONS));
+        var run = partitioned(machine, EntityRun.PARTITIONS);
+        FeedDemand demand =
+                new FeedDemand(true, List.of(), List.of(), machine.kindTypes().keySet(), Set.of());
+        run.partitions().forEach(each -> each.state = each.state.logging(false, demand));
+        return new EntityRun(machine, run);
     }
 
     /** Sets {@link Context#version}, as during an upgrade. The default is the latest version. */
@@ -230,6 +242,17 @@ public final class MachineRun<S, C, E, R> {
         effects =
                 effects.after(EntryId.of(1, index), nowMillis, decided.events(), result, metadata);
         events.addAll(fresh);
+        for (int i = 0; i < fresh.size(); i++) {
+            if (!(fresh.get(i) instanceof EntityEvent own) || !own.hasEvent()) continue;
+            EventId id = new EventId(EntryId.of(1, index), i);
+            feed.add(
+                    new OutboxEvent(
+                            id,
+                            nowMillis,
+                            machine.published(decided.events().get(i)),
+                            0,
+                            metadata));
+        }
         for (String outbox : result.outboxes()) {
             published.computeIfAbsent(outbox, name -> new ArrayList<>()).addAll(fresh);
         }
@@ -243,25 +266,36 @@ public final class MachineRun<S, C, E, R> {
      * @throws Exception what the handler throws
      */
     public void deliver(Outbox<E, C> outbox) throws Exception {
-        for (OutboxEvent each : effects.outbox(outbox.name()).events()) {
-            E event = machine.events().decode(each.event().toByteArray());
-            Published<E> next =
-                    new Published<>(
-                            each.id().entry(),
-                            each.id().position(),
-                            Instant.ofEpochMilli(each.stampMillis()),
-                            event,
-                            "",
-                            each.metadata().values());
-            Acknowledgement done = new Acknowledgement(outbox.name(), each.id());
-            Optional<C> command = Optional.empty();
-            if (outbox instanceof Outbox.Each<E, C> target) command = target.handler().handle(next);
-            else ((Outbox.Batches<E, C>) outbox).handler().handle("test", List.of(next));
-            if (command.isPresent()) {
-                decideOrSend(command.get(), each, done);
-            } else {
-                acknowledge(done);
-            }
+        for (OutboxEvent each : effects.outbox(outbox.name()).events()) deliver(outbox, each);
+    }
+
+    /** Like {@link #deliver}, for a consumer of all events of entities. */
+    void consume(Outbox<E, C> outbox) throws Exception {
+        int end = feed.size();
+        for (int next = positions.getOrDefault(outbox.name(), 0); next < end; next++) {
+            deliver(outbox, feed.get(next));
+            positions.put(outbox.name(), next + 1);
+        }
+    }
+
+    private void deliver(Outbox<E, C> outbox, OutboxEvent each) throws Exception {
+        E event = machine.events().decode(each.event().toByteArray());
+        Published<E> next =
+                new Published<>(
+                        each.id().entry(),
+                        each.id().position(),
+                        Instant.ofEpochMilli(each.stampMillis()),
+                        event,
+                        "",
+                        each.metadata().values());
+        Acknowledgement done = new Acknowledgement(outbox.name(), each.id());
+        Optional<C> command = Optional.empty();
+        if (outbox instanceof Outbox.Each<E, C> target) command = target.handler().handle(next);
+        else ((Outbox.Batches<E, C>) outbox).handler().handle("test", List.of(next));
+        if (command.isPresent()) {
+            decideOrSend(command.get(), each, done);
+        } else {
+            acknowledge(done);
         }
     }
 

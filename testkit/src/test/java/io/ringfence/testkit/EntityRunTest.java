@@ -8,6 +8,7 @@ import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Order.Status;
 import io.ringfence.outbox.EntityOutbox;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +73,30 @@ class EntityRunTest {
                         (key, next) -> Optional.of(new Order.Close(key))));
         assertThat(shop.states(Order.class)).isEmpty();
         assertThat(shop.state(Order.class, "o1")).isEqualTo(new Order().empty());
+    }
+
+    @Test
+    void aConsumerGetsEachEventOnceWithItsSequenceNumber() throws Exception {
+        List<String> seen = new ArrayList<>();
+        var consumer =
+                EntityOutbox.batches(
+                                "all",
+                                Order.Event.class,
+                                batch ->
+                                        batch.forEach(
+                                                each ->
+                                                        seen.add(
+                                                                each.entityKey()
+                                                                        + " "
+                                                                        + each.sequence())))
+                        .fromOldest();
+        shop.submit(Order.class, new Order.Place("o1", "tea", 2));
+        shop.deliver(consumer);
+        shop.submit(Order.class, new Order.Close("o1"));
+        shop.submit(Order.class, new Order.Move("o1", Status.FILLED));
+        shop.deliver(consumer);
+
+        assertThat(seen).containsExactly("o1 1", "o1 2", "o1 3");
     }
 
     @Test
