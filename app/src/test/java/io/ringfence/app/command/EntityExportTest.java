@@ -223,7 +223,8 @@ class EntityExportTest {
 
     private static String keysAndStates(String exported) {
         return exported.replaceAll(
-                ",\"revision\":1,\"digest\":\"[0-9a-f]{16}\",\"timers\":\\{}", "");
+                ",\"revision\":1(,\"sequence\":\\d+)?,\"digest\":\"[0-9a-f]{16}\",\"timers\":\\{}",
+                "");
     }
 
     private static String reason(CompletionStage<? extends Outcome<?>> outcome) {
