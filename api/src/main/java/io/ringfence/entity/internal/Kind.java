@@ -19,6 +19,7 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -69,6 +70,12 @@ public final class Kind<S, C, E, R> {
             throw new IllegalArgumentException(
                     "the name of %s must be 1 to 64 of the characters a-z A-Z 0-9 _ -, but is %s"
                             .formatted(entity.getClass().getName(), ValueText.of(name)));
+        }
+        Duration retention = entity.retention();
+        if (retention == null || retention.isNegative()) {
+            throw new IllegalArgumentException(
+                    "the retention() of the kind %s is %s: return Duration.ZERO to keep no events, a positive time, or ChronoUnit.FOREVER.getDuration()"
+                            .formatted(name, retention));
         }
         List<Type> all =
                 Internals.of(entity.migration()).stream().map(MigrationStep::type).toList();

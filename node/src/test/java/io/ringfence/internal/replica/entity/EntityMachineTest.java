@@ -28,6 +28,7 @@ import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.Sent;
 import io.ringfence.protocol.internal.effects.Subscription;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EntityMachineTest {
@@ -407,6 +409,23 @@ class EntityMachineTest {
         assertThat(lean.decide(entities, NOW, new Run("a")).events())
                 .extracting(EntityEvent::hasEvent)
                 .containsExactly(true, true);
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = "-PT1S")
+    void anInvalidRetentionIsRefused(Duration time) {
+        Notes invalid =
+                new Notes() {
+                    @Override
+                    public Duration retention() {
+                        return time;
+                    }
+                };
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> EntityMachine.of(List.of(invalid)))
+                .withMessageContainingAll("retention() of the kind notes", "Duration.ZERO");
     }
 
     @Test
