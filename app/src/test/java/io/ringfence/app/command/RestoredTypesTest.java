@@ -18,6 +18,8 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
@@ -208,7 +210,7 @@ class RestoredTypesTest {
         start(new Limited(), 1);
         done(host.entities(Limited.class).submit(new Load("busy", 1), TIMEOUT));
         online("backup", "--freeze", path("backup"));
-        restore(2);
+        restore("backup", 2);
 
         assertRefused(new Renamed(), 2, "card:State.cents was removed or renamed");
         start(new Raised(), 2);
@@ -231,7 +233,7 @@ class RestoredTypesTest {
         start(new First(), 1);
         done(host.entities(First.class).state("idle", TIMEOUT));
         online("backup", path("backup"));
-        restore(1);
+        restore("backup", 1);
         assertRefused(new Retiring(), 1, cause);
 
         start(new First(), 1);
@@ -242,18 +244,90 @@ class RestoredTypesTest {
                 .isEqualTo(7);
     }
 
+    record Note(String card, String text) {}
+
+    record Plain(String card) {}
+
+    /** Keeps its events for ever, and has retired the text in them. */
+    abstract static class Keeping<E> implements Entity<Long, Note, E, Long> {
+        @Override
+        public String name() {
+            return "card";
+        }
+
+        @Override
+        public Duration retention() {
+            return ChronoUnit.FOREVER.getDuration();
+        }
+
+        @Override
+        public Set<String> retired() {
+            return Set.of("card:Note.text");
+        }
+
+        @Override
+        public String key(Note command) {
+            return command.card();
+        }
+
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Long apply(Long state, E event) {
+            return state + 1;
+        }
+    }
+
+    static final class WithText extends Keeping<Note> {
+        @Override
+        public Decision<Note, Long> decide(Long state, Context context, Note command) {
+            return Decision.persist(command, state);
+        }
+    }
+
+    static final class WithoutText extends Keeping<Plain> {
+        @Override
+        public Decision<Plain, Long> decide(Long state, Context context, Note command) {
+            return Decision.persist(new Plain(command.card()), state);
+        }
+    }
+
+    @Test
+    void aNameIsRetiredOnlyIfNoKeptEventMayContainIt() throws Exception {
+        start(new WithText(), 1);
+        var cards = host.entities(WithText.class);
+        done(cards.submit(new Note("a", null), TIMEOUT));
+        online("backup", path("without"));
+        done(cards.submit(new Note("a", "text"), TIMEOUT));
+        done(cards.submit(new Note("a", null), TIMEOUT));
+        online("backup", path("with"));
+        String[] cause = {"\"card:Note.text\" in retired()", "kept.card of cards-0", "for ever"};
+        assertRefused(new WithoutText(), 1, cause);
+
+        restore("with", 1);
+        assertRefused(new WithoutText(), 1, cause);
+
+        restore("without", 1);
+        start(new WithoutText(), 1);
+        assertThat(done(host.entities(WithoutText.class).submit(new Note("a", null), TIMEOUT)))
+                .isEqualTo(1);
+    }
+
     private void assertRefused(Entity<?, ?, ?, ?> release, int partitions, String... words) {
         assertThatThrownBy(() -> start(release, partitions))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContainingAll(words);
     }
 
-    private void restore(int partitions) {
+    private void restore(String backup, int partitions) {
         stop();
-        data = "restored";
+        data = "restored-" + backup;
         run(
                 "restore",
-                path("backup"),
+                path(backup),
                 "--partitions=" + partitions,
                 "--replica=r1",
                 "--voters=r1",

@@ -6,7 +6,10 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.types.Rollback;
 import io.ringfence.protocol.internal.types.TypeComparison;
+import io.ringfence.protocol.internal.types.TypeComparison.Gap;
+import io.ringfence.protocol.internal.types.TypeGraph;
 import io.ringfence.protocol.internal.types.TypeGraph.Form;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +36,7 @@ public final class ReleaseTypes {
 
     private final ShapeWalk walk;
     private final Set<String> retired;
+    private final SortedMap<String, TypeGate> retiredGates = new TreeMap<>();
     private final TypeShape shape;
     private final boolean followsGroup;
     private final Map<String, ShapeWalk.Initial> initial;
@@ -58,6 +62,7 @@ public final class ReleaseTypes {
         retired.forEach(name -> Rollback.retire(name, defaults));
         this.shape = new TypeShape(walk.graph().text(), defaults);
         this.followsGroup = hasDefaults() || !walk.graph().commandsAndEvents().isEmpty();
+        for (String name : retired) retiredGates.put(name, gateOf(name));
     }
 
     /** {@code events} and {@code commands} may be null. */
@@ -173,6 +178,47 @@ public final class ReleaseTypes {
         return !retired.isEmpty()
                 && TypeComparison.of(stored, shape).gaps().stream()
                         .anyMatch(gap -> retired.contains(gap.name()));
+    }
+
+    /** What the events of that shape can contain, and this release has retired. */
+    public List<Gap> retiredOfEvents(TypeShape stored) {
+        return TypeComparison.of(stored, shape).gaps().stream()
+                .filter(gap -> gap.role().equals(EVENTS) && retired.contains(gap.name()))
+                .toList();
+    }
+
+    /** The retired names that none of those events of this release contains, in order. */
+    public List<String> absentFrom(List<?> events) {
+        if (retired.isEmpty()) return List.of();
+        List<String> absent = new ArrayList<>(retiredGates.size());
+        retiredGates.forEach(
+                (name, gate) -> {
+                    if (events.stream().allMatch(each -> gate.unreadable(EVENTS, each).isEmpty())) {
+                        absent.add(name);
+                    }
+                });
+        return absent;
+    }
+
+    /** Finds that name in events. It looks at nothing unless this release still has the name. */
+    private TypeGate gateOf(String name) {
+        List<Gap> gaps = new ArrayList<>();
+        for (Map.Entry<String, TypeGraph.Type> owner : walk.graph().types().entrySet()) {
+            Form form = owner.getValue().form();
+            owner.getValue()
+                    .members()
+                    .forEach(
+                            (member, type) ->
+                                    gaps.add(
+                                            new Gap(
+                                                    EVENTS,
+                                                    form,
+                                                    owner.getKey(),
+                                                    member,
+                                                    type,
+                                                    Optional.empty())));
+        }
+        return new TypeGate(walk, gaps.stream().filter(gap -> gap.name().equals(name)).toList());
     }
 
     /** Why this release must not run in a group with that shape: a sentence for each name. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
@@ -30,13 +31,16 @@ public final class Feed {
     private final TreePMap<String, FeedConsumer> consumers;
     private final int nextNumber;
     private final Index erasedAt;
+    private final SortedMap<String, EventId> absent;
 
     private Feed(
             List<FeedStream> streams,
             List<String> streamNames,
             TreePMap<String, FeedConsumer> consumers,
             int nextNumber,
-            Index erasedAt) {
+            Index erasedAt,
+            SortedMap<String, EventId> absent) {
+        this.absent = absent;
         this.streams = streams;
         this.streamNames = streamNames;
         this.consumers = consumers;
@@ -52,12 +56,28 @@ public final class Feed {
         List<FeedStream> sorted =
                 streams.stream().sorted(Comparator.comparingInt(FeedStream::number)).toList();
         List<String> names = sorted.stream().map(FeedStream::name).toList();
-        return new Feed(sorted, names, TreePMap.from(consumers), nextNumber, erasedAt);
+        return new Feed(
+                sorted, names, TreePMap.from(consumers), nextNumber, erasedAt, TreePMap.empty());
+    }
+
+    /** See {@link #absent}. */
+    public Feed withAbsent(Map<String, EventId> names) {
+        return new Feed(
+                streams, streamNames, consumers, nextNumber, erasedAt, TreePMap.from(names));
+    }
+
+    /** A name that was not absent before may be in all records so far. */
+    private Feed lackingFromNow(List<String> names) {
+        EventId last = streams.stream().map(FeedStream::last).reduce(EventId.ZERO, EventId::max);
+        Map<String, EventId> since = new TreeMap<>();
+        for (String name : names) since.put(name, absent.getOrDefault(name, last));
+        return withAbsent(since);
     }
 
     /** The feed after the change of that entry. */
     public Feed after(EntryId entry, FeedChange change) {
         Feed next = subscribed(entry, change.subscribed());
+        if (change.absent().isPresent()) next = next.lackingFromNow(change.absent().get());
         for (int i = 0; i < change.appended().size(); i++) {
             next = next.appended(entry, change.appended().get(i));
         }
@@ -112,7 +132,8 @@ public final class Feed {
                         known.rewound(),
                         known.repeatsUpTo(),
                         wanted.retentionMillis());
-        return of(more, consumers.plus(wanted.consumer(), next), number, erasedAt);
+        return of(more, consumers.plus(wanted.consumer(), next), number, erasedAt)
+                .withAbsent(absent);
     }
 
     private Feed withoutEmptyOutboxes() {
@@ -148,13 +169,13 @@ public final class Feed {
                         new EventId(entry, append.records() - 1),
                         append.ordinal() + append.records(),
                         append.offset() + append.bytes());
-        return new Feed(List.of(all), streamNames, woken, nextNumber, erasedAt);
+        return new Feed(List.of(all), streamNames, woken, nextNumber, erasedAt, absent);
     }
 
     /** The feed after an entry with that acknowledgement. */
     Feed after(EntryId entry, Acknowledgement a) {
         if (a.kind() == Acknowledgement.Kind.ERASE) {
-            return new Feed(streams, streamNames, consumers, nextNumber, entry.index());
+            return new Feed(streams, streamNames, consumers, nextNumber, entry.index(), absent);
         }
         FeedConsumer consumer = consumers.get(a.outbox());
         if (consumer == null) return this;
@@ -168,12 +189,12 @@ public final class Feed {
 
     private Feed with(String name, FeedConsumer consumer) {
         TreePMap<String, FeedConsumer> all = consumers.plus(name, consumer);
-        return new Feed(needed(all), streamNames, all, nextNumber, erasedAt);
+        return new Feed(needed(all), streamNames, all, nextNumber, erasedAt, absent);
     }
 
     private Feed without(String name) {
         TreePMap<String, FeedConsumer> others = consumers.minus(name);
-        return of(needed(others), others, nextNumber, erasedAt);
+        return of(needed(others), others, nextNumber, erasedAt).withAbsent(absent);
     }
 
     /** The streams that those consumers read, without the records that all of them have passed. */
@@ -246,6 +267,11 @@ public final class Feed {
         return erasedAt;
     }
 
+    /** For some retired names, an id after which no record contains the name (ADR 0072). */
+    public SortedMap<String, EventId> absent() {
+        return absent;
+    }
+
     /** Whether the partition has never had a consumer. */
     public boolean isEmpty() {
         return nextNumber == 0 && consumers.isEmpty() && erasedAt.equals(Index.ZERO);
@@ -257,12 +283,13 @@ public final class Feed {
                 && streams.equals(that.streams)
                 && consumers.equals(that.consumers)
                 && nextNumber == that.nextNumber
-                && erasedAt.equals(that.erasedAt);
+                && erasedAt.equals(that.erasedAt)
+                && absent.equals(that.absent);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(streams, consumers, nextNumber, erasedAt);
+        return Objects.hash(streams, consumers, nextNumber, erasedAt, absent);
     }
 
     @Override

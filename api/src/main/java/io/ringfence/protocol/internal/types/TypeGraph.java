@@ -162,6 +162,21 @@ public record TypeGraph(SortedMap<String, Type> types) {
         return all;
     }
 
+    /** Whether an event of that kind of entity can contain that member of that type. */
+    public boolean isInEventsOf(String kind, String owner, String member) {
+        if (owner.equals(ROOT)) return true;
+        if (owner.equals("events")) return member.equals(kind);
+        SortedSet<String> reached = new TreeSet<>();
+        reach(types.get("events").members().getOrDefault(kind, ANY), reached);
+        return reached.contains(owner);
+    }
+
+    private void reach(String name, SortedSet<String> reached) {
+        Type type = types.get(unwrapped(name));
+        if (type == null || !reached.add(unwrapped(name))) return;
+        for (String each : type.members().values()) reach(each, reached);
+    }
+
     /** The simple name of a type's class, such as {@code Take} for {@code stock:Take#2}. */
     public static String simpleName(String type) {
         return type.replaceAll("^.*:|#.*$", "");

@@ -259,6 +259,11 @@ public final class GroupTypes {
         return release.retires(shape) && reads(shape);
     }
 
+    /** See {@link ReleaseTypes#absentFrom}. */
+    public List<String> absentFrom(List<?> events) {
+        return written.absentFrom(events);
+    }
+
     /** Stops the replica, or keeps it from starting. */
     public void refuse(String why) {
         refusal.complete(

@@ -419,6 +419,16 @@ public record EventDecider<S, C>(
     }
 
     @Override
+    public List<String> absentNames(List<?> decoded) {
+        try {
+            return shared.types().absentFrom(decoded);
+        } catch (Throwable e) {
+            errors().log("searching an event for retired names", e);
+            return List.of();
+        }
+    }
+
+    @Override
     public Payload published(Payload event) {
         return machine.published(event);
     }

@@ -13,6 +13,7 @@ import io.ringfence.protocol.internal.effects.FeedStream;
 import io.ringfence.protocol.internal.effects.Subscription;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The feed as a part of an entry, and of a snapshot's head. */
@@ -36,12 +37,20 @@ final class FeedCodec {
                     .setFromOldest(each.fromOldest())
                     .setRetentionMillis(each.retentionMillis());
         }
+        change.absent()
+                .ifPresent(
+                        names ->
+                                record.setAbsent(
+                                        Proto.AbsentNames.newBuilder().addAllNames(names)));
         return record.build();
     }
 
     static FeedChange change(Proto.FeedChange p) {
         return new FeedChange(
                 p.getSubscribedList().stream().map(FeedCodec::subscription).toList(),
+                p.hasAbsent()
+                        ? Optional.of(List.copyOf(p.getAbsent().getNamesList()))
+                        : Optional.empty(),
                 p.getOrigin(),
                 p.getAppendedList().stream().map(FeedCodec::append).toList());
     }
@@ -71,6 +80,9 @@ final class FeedCodec {
                     .setBytes(each.bytes());
         }
         feed.consumers().forEach((name, each) -> record.addConsumers(record(name, each)));
+        feed.absent()
+                .forEach(
+                        (name, id) -> record.addAbsentBuilder().setName(name).setAfter(record(id)));
         return record.build();
     }
 
@@ -90,7 +102,10 @@ final class FeedCodec {
         List<FeedStream> streams = p.getStreamsList().stream().map(FeedCodec::stream).toList();
         Map<String, FeedConsumer> consumers = new TreeMap<>();
         p.getConsumersList().forEach(each -> consumers.put(each.getName(), consumer(each)));
-        return Feed.of(streams, consumers, p.getNextNumber(), Index.of(p.getErasedAt()));
+        Map<String, EventId> absent = new TreeMap<>();
+        p.getAbsentList().forEach(each -> absent.put(each.getName(), eventId(each.getAfter())));
+        return Feed.of(streams, consumers, p.getNextNumber(), Index.of(p.getErasedAt()))
+                .withAbsent(absent);
     }
 
     private static FeedStream stream(Proto.FeedStream p) {

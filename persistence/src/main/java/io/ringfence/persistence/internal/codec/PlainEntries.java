@@ -49,7 +49,8 @@ final class PlainEntries {
     }
 
     private static boolean isPlain(FeedChange feed) {
-        return feed.isEmpty() || (feed.subscribed().isEmpty() && feed.origin() != 0);
+        return feed.isEmpty()
+                || (feed.subscribed().isEmpty() && feed.absent().isEmpty() && feed.origin() != 0);
     }
 
     private static byte[] encode(Entry entry, Content.Decided c) {

@@ -187,6 +187,11 @@ public interface Decider<S> {
         return Optional.empty();
     }
 
+    /** The retired names of the leader's release that none of those events contains, in order. */
+    default List<String> absentNames(List<?> decoded) {
+        return List.of();
+    }
+
     /** For the keys of the events that this leader publishes: random, and never 0. */
     default long origin() {
         return 1;

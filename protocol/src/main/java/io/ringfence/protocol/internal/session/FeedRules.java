@@ -21,6 +21,7 @@ import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.log.Content;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** What a leader's entries do to the feed (ADR 0092). */
@@ -66,9 +67,20 @@ public record FeedRules<S>(DecidingState<S> ahead) {
         List<FeedChange.Append> appended =
                 source.isEmpty() ? List.of() : appended(next, source.get(), published);
         long origin = appended.isEmpty() ? 0 : ahead.machine().origin();
+        Optional<List<String>> absent = appended.isEmpty() ? Optional.empty() : absent(decoded);
         return content.feeding(
                 withoutShortening(content.effects().withoutOutboxes()),
-                new FeedChange(subscribed, origin, appended));
+                new FeedChange(subscribed, absent, origin, appended));
+    }
+
+    /** Empty if the feed already has the names that those events lack. */
+    private Optional<List<String>> absent(List<?> decoded) {
+        List<String> names = ahead.machine().absentNames(decoded);
+        Map<String, EventId> known = feed().absent();
+        boolean same =
+                names.size() == known.size()
+                        && (names.isEmpty() || known.keySet().containsAll(names));
+        return same ? Optional.empty() : Optional.of(names);
     }
 
     /** An outbox that gets all events of the kind must not get one twice. */

@@ -31,6 +31,7 @@ import io.ringfence.protocol.internal.values.Program;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,9 @@ class LeaderFeedTest {
 
     /** What the leader's node declares. */
     private List<Subscription> declared = List.of();
+
+    /** The retired names that the next events lack. */
+    private List<String> absent = List.of();
 
     private EffectsFixture group = group(Feature.HIGHEST_FORMAT);
 
@@ -66,6 +70,11 @@ class LeaderFeedTest {
         @Override
         public Decider<String> feeding(Feed feed) {
             return new Carts(demand.of(declared, feed));
+        }
+
+        @Override
+        public List<String> absentNames(List<?> decoded) {
+            return absent;
         }
 
         @Override
@@ -109,6 +118,26 @@ class LeaderFeedTest {
                 .isInstanceOf(Rejection.BadRequest.class)
                 .asString()
                 .contains(why);
+    }
+
+    @Test
+    void theFeedKnowsTheLastRecordThatMayContainARetiredName() {
+        declared = List.of(ALL);
+        EventId first = written("publish all", 0).id();
+        absent = List.of("a", "b");
+        written("publish all", 0);
+        absent = List.of("a");
+        EventId withB = written("publish all", 0).id();
+        assertThat(feed().absent()).isEqualTo(Map.of("a", first));
+
+        absent = List.of("a", "b");
+        written("publish all", 0);
+        send(Kind.UP_TO, "all", withB);
+        assertThat(feed().absent()).isEqualTo(Map.of("a", first, "b", withB));
+
+        absent = List.of();
+        written("publish all", 0);
+        assertThat(feed().absent()).as("after a rollback").isEmpty();
     }
 
     @Test
