@@ -74,7 +74,8 @@ public final class Kind<S, C, E, R> {
         Duration retention = entity.retention();
         if (retention == null || retention.isNegative()) {
             throw new IllegalArgumentException(
-                    "the retention() of the kind %s is %s: return Duration.ZERO to keep no events, a positive time, or ChronoUnit.FOREVER.getDuration()"
+                    ("the retention() of the kind %s is %s: return Duration.ZERO to keep no events,"
+                                    + " a positive time, or ChronoUnit.FOREVER.getDuration()")
                             .formatted(name, retention));
         }
         List<Type> all =

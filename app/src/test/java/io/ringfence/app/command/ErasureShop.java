@@ -39,16 +39,24 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
-/** Three nodes with embedded databases, and a table with a history, for {@link ErasureTest}. */
+/**
+ * Three nodes with embedded databases, tables with histories and a consumer, for {@link
+ * ErasureTest}.
+ */
 final class ErasureShop {
     static final Group<?, ?, ?> SHOP =
-            Group.of("shop", new Customer()).withPartitions(2).withVoters("r1", "r2", "r3");
+            Group.of("shop", new Customer(), new Account())
+                    .withPartitions(2)
+                    .withVoters("r1", "r2", "r3");
 
     /** A backup keeps its snapshot for ten of these intervals, and a purge waits for that. */
     private static final Config SETTINGS =
@@ -66,6 +74,24 @@ final class ErasureShop {
                     (key, next) -> {
                         throw new IOException("no mailbox for " + next.event());
                     });
+
+    /** What the consumer of accounts has had, as the key, the sequence number and the text. */
+    static final Queue<String> CONSUMED = new ConcurrentLinkedQueue<>();
+
+    private static final EntityOutbox<Account.Noted> LEDGER =
+            EntityOutbox.batches(
+                            "ledger",
+                            Account.Noted.class,
+                            batch ->
+                                    batch.forEach(
+                                            each ->
+                                                    CONSUMED.add(
+                                                            each.entityKey()
+                                                                    + " "
+                                                                    + each.sequence()
+                                                                    + " "
+                                                                    + each.event().text())))
+                    .fromOldest();
 
     static Path root;
     static ReadModel reports;
@@ -128,6 +154,54 @@ final class ErasureShop {
         }
     }
 
+    /** Keeps its events for ever. */
+    public static final class Account
+            implements Entity<String, Account.Note, Account.Noted, String> {
+        public record Note(String id, String text, boolean closes) {}
+
+        public record Noted(String text) {}
+
+        @Override
+        public String name() {
+            return "account";
+        }
+
+        @Override
+        public Duration retention() {
+            return ChronoUnit.FOREVER.getDuration();
+        }
+
+        @Override
+        public String key(Note command) {
+            return command.id();
+        }
+
+        @Override
+        public String empty() {
+            return "";
+        }
+
+        @Override
+        public Decision<Noted, String> decide(String state, Context context, Note note) {
+            Noted event = new Noted(note.text());
+            return note.closes() ? delete().persist(event, "") : Decision.persist(event, "");
+        }
+
+        @Override
+        public String apply(String state, Noted event) {
+            return event.text();
+        }
+    }
+
+    static void note(String id, String text, boolean closes) {
+        hosts.host("r1")
+                .entities(Account.class)
+                .submit(new Account.Note(id, text, closes), Map.of("user", id), TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .orElseThrow();
+    }
+
     static void start(Path directory) throws Exception {
         root = directory;
         hosts = new TestHosts(root, SETTINGS, List.of("r1"));
@@ -147,9 +221,12 @@ final class ErasureShop {
     static void start(int number) throws IOException, InterruptedException {
         String node = SHOP.voters().get(number);
         var table = StateTable.of("customers", Customer.class, reports.source());
+        var accounts = StateTable.of("accounts", Account.class, reports.source());
         hosts.start(
                 hosts.setup(node, SHOP)
                         .withTable(SHOP, table.withHistory(Duration.ofDays(1)))
+                        .withTable(SHOP, accounts.withHistory(Duration.ofDays(1)))
+                        .withOutbox(SHOP, LEDGER)
                         .withOutbox(SHOP, BOUNCES));
         HttpListening listening =
                 HttpListening.at("127.0.0.1", 0).withToken(Token.read(root.resolve("tokens")));

@@ -5,10 +5,12 @@ import static io.ringfence.Secret.SECRET;
 import static io.ringfence.Secret.filesWithSecret;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+import static io.ringfence.app.command.ErasureShop.CONSUMED;
 import static io.ringfence.app.command.ErasureShop.SERVERS;
 import static io.ringfence.app.command.ErasureShop.SHOP;
 import static io.ringfence.app.command.ErasureShop.customers;
 import static io.ringfence.app.command.ErasureShop.hosts;
+import static io.ringfence.app.command.ErasureShop.note;
 import static io.ringfence.app.command.ErasureShop.relationFiles;
 import static io.ringfence.app.command.ErasureShop.reports;
 import static io.ringfence.app.command.ErasureShop.root;
@@ -133,8 +135,10 @@ class ErasureTest {
 
         assertThat(terminal.err()).contains("waiting for ");
         assertThat(report).doesNotContain("Purged");
-        assertThat(report.lines().filter(line -> line.startsWith("- "))).hasSize(1);
-        reports.execute(report.substring(report.indexOf("DELETE FROM")).replace("KEY", "ann"));
+        assertThat(report.lines().filter(line -> line.startsWith("- "))).hasSize(3);
+        assertThat(report).contains("keep the key and the sequence number");
+        String remedy = report.substring(report.indexOf("DELETE FROM customers"));
+        reports.execute(remedy.lines().findFirst().orElseThrow().replace("KEY", "ann"));
         for (String node : SHOP.voters()) assertThat(filesWithSecret(root.resolve(node))).isEmpty();
         assertThat(routesWithSecret()).isEmpty();
         assertThat(((Outcome.Rejected<?>) changesFrom(written)).rejection())
@@ -232,11 +236,13 @@ class ErasureTest {
 
     @Test
     @Order(2)
-    void aFurtherPurgeNamesAnUndeliveredEvent() {
+    void aFurtherPurgeNamesAnUndeliveredEventAndKeptOnes() {
         submit(0, Customer.Action.MAIL, "cy", "hello").orElseThrow();
+        note("transfer", "begun", false);
 
         assertThat(done(hosts.host("r2").purge(TIMEOUT)))
-                .filteredOn(line -> !line.contains("customers_history"))
+                .anyMatch(line -> line.contains("the kind account keeps the events"))
+                .filteredOn(line -> !line.contains("ringfence erase"))
                 .singleElement()
                 .asString()
                 .contains("the outbox mails of shop-", "undelivered");
@@ -252,7 +258,12 @@ class ErasureTest {
         submit(1, Customer.Action.REMIND, keys.get(0), "").orElseThrow();
         assertThat(submit(2, Customer.Action.FAIL, keys.get(0), "").toString()).contains(SECRET);
         await(() -> assertThat(reports.strings("SELECT key FROM customers")).containsAll(keys));
+        note(keys.get(0), SECRET, false);
+        note(keys.get(1), SECRET, true);
+        note("transfer", "finished", true);
         snapshotOnAllReplicas();
+        note(keys.get(0), SECRET + " in the log", false);
+        await(() -> assertThat(CONSUMED).hasSize(5));
         submit(0, Customer.Action.DELETE, keys.get(1), "").orElseThrow();
         reports.execute("ANALYZE");
         assertThat(tablesWithSecret()).contains("customers", "customers_history", "pg_stats");
@@ -274,7 +285,13 @@ class ErasureTest {
             last =
                     hosts.running()
                             .get(1)
-                            .erase(Map.of("customer", List.of(keys.get(3), "nobody")), LIMIT);
+                            .erase(
+                                    Map.of(
+                                            "customer",
+                                            List.of(keys.get(3), "nobody"),
+                                            "account",
+                                            keys),
+                                    LIMIT);
             await(
                     () ->
                             assertThat(erasures)
@@ -290,6 +307,31 @@ class ErasureTest {
         assertThat(reports.strings("SELECT command FROM customers_history WHERE key = 'finished'"))
                 .isNotEmpty();
         assertThat(done(customers(0).state("cy", TIMEOUT))).isEqualTo("hello");
+        assertThatOnlyTheDeletedAccountKeepsItsEvents();
+    }
+
+    private void assertThatOnlyTheDeletedAccountKeepsItsEvents() throws IOException {
+        assertThat(filesWithSecret(backup("erased"))).isEmpty();
+        assertThat(succeed("export", "account")).isEmpty();
+        assertThat(reports.strings("SELECT key FROM accounts_history")).containsOnly("transfer");
+        CONSUMED.clear();
+
+        succeed("outbox", "rewind", "ledger", "--to", "oldest");
+        note("transfer", "again", false);
+
+        await(
+                () ->
+                        assertThat(outboxes())
+                                .filteredOn(each -> each.name().equals("ledger"))
+                                .hasSize(2)
+                                .allMatch(each -> each.events() == 0));
+        await(
+                () ->
+                        assertThat(CONSUMED)
+                                .containsExactly(
+                                        "transfer 1 begun",
+                                        "transfer 2 finished",
+                                        "transfer 3 again"));
     }
 
     private static HostedPartitions<?, ?> shop(int node) {
@@ -308,7 +350,13 @@ class ErasureTest {
 
     private static List<String> tablesWithSecret() {
         String query = "SELECT 1 FROM %s t WHERE t::text LIKE '%%%s%%'";
-        return Stream.of("customers", "customers_history", "ringfence_table_position", "pg_stats")
+        return Stream.of(
+                        "accounts",
+                        "accounts_history",
+                        "customers",
+                        "customers_history",
+                        "ringfence_table_position",
+                        "pg_stats")
                 .filter(table -> !reports.strings(query.formatted(table, SECRET)).isEmpty())
                 .toList();
     }
@@ -337,7 +385,7 @@ class ErasureTest {
                 """
                 CREATE TABLE former AS SELECT '%s' AS key;
                 INSERT INTO ringfence_table_position SELECT 'former/0', 'former', kind, position
-                FROM ringfence_table_position LIMIT 1
+                FROM ringfence_table_position WHERE kind = 'customer' LIMIT 1
                 """
                         .formatted(SECRET));
 
@@ -389,7 +437,7 @@ class ErasureTest {
         assertThat(run("root", "erase", "customer", "--file", export)).isEqualTo(Exit.USAGE);
         assertThat(terminal.err()).contains("line 1", "--jsonl");
         assertThat(run("root", "erase", "customers", "bob")).isEqualTo(Exit.REJECTED);
-        assertThat(terminal.err()).contains("[customer]");
+        assertThat(terminal.err()).contains("[account, customer]");
         assertThat(run("operator", "erase", "customer", "bob")).isEqualTo(Exit.REJECTED);
         assertThat(
                         shop(0).erase(Map.of("customer", List.of("")), LIMIT)

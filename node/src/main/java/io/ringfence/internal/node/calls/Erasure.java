@@ -29,11 +29,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
-/** Deletes named entities, purges, deletes their histories, and looks for what is left of them. */
+/**
+ * Deletes named entities and their records, purges, deletes their histories, and looks for what is
+ * left of them.
+ */
 final class Erasure {
     private static final Duration SAMPLE_TIMEOUT = Duration.ofMinutes(10);
     private static final int DELETIONS_IN_FLIGHT = 128;
-    private static final int NAMED_MAX = 10;
+    static final int NAMED_MAX = 10;
 
     /** So many characters fit into a request between nodes, even if JSON escapes all of them. */
     private static final int CHECKED_CHARS_MAX = 4_096;
@@ -74,12 +77,18 @@ final class Erasure {
         delete();
         PurgeBarrier afterDeletions = new PurgeBarrier(waits);
         afterDeletions.awaitOutboxes();
-        // What an outbox has at the marker is in the snapshot, even if it is delivered later.
-        kept.addAll(check(afterDeletions.ends()).kept());
-        Purged purged = PurgeRounds.await(waits);
+        // A table would keep the row of an entity whose deletion it has not read.
+        afterDeletions.awaitTables();
+        FeedErasure feed = new FeedErasure(waits, ids);
+        feed.erase(afterDeletions.ends());
+        Purged purged = purge(afterDeletions.ends());
+        // Until that snapshot, a rewound consumer could take erased events into the heap.
+        if (feed.repeats()) purged = purge(afterDeletions.ends());
         purged.external().forEach(this::resampleJournal);
         // Only now no log has an entry from which a table could write those rows again.
         eraseTables(purged.ends());
+        feed.search(afterDeletions.ends(), purged.ends());
+        remaining.addAll(feed.remaining());
         ErasureCheck.Response last = check(purged.ends());
         kept.addAll(last.kept());
         describeKept();
@@ -90,6 +99,15 @@ final class Erasure {
         }
         return new Purge.Report(
                 List.copyOf(remaining), List.copyOf(outOfReach), deleted.size(), historyRows);
+    }
+
+    /**
+     * What an outbox has at the marker is in the snapshot, even if it is delivered later. Events
+     * move from the feed to the heap, so the heap is searched after the feed.
+     */
+    private Purged purge(List<EntryId> ends) {
+        kept.addAll(check(ends).kept());
+        return PurgeRounds.await(waits);
     }
 
     private static List<String> namesOf(List<TableDefinition<?>> tables) {
@@ -226,15 +244,11 @@ final class Erasure {
     private String describe(Kept place, List<String> events) {
         String outbox = place.outbox();
         boolean messages = Envelope.holdsCommands(outbox);
-        String has =
-                "the outbox %s of %s has "
-                        .formatted(outbox, waits.partitions().host().nameOf(place.partition()));
+        String partition = waits.partitions().host().nameOf(place.partition());
         if (!place.dead() && !outbox.equals(Envelope.HELD)) {
-            return has
-                    + "undelivered %s: %s. See ringfence outbox list, and let it deliver them"
-                            .formatted(messages ? "messages" : "events", some(events));
+            return undelivered(outbox, partition, messages ? "messages" : "events", some(events));
         }
-        return has
+        return "the outbox %s of %s has ".formatted(outbox, partition)
                 + "%s: %s. For each, run ringfence outbox drop %s ID --partition %s%s"
                         .formatted(
                                 messages ? "messages" : "dead letters",
@@ -244,10 +258,19 @@ final class Erasure {
                                 place.dead() ? ", or retry" : "");
     }
 
+    static String undelivered(String outbox, String partition, String what, String ids) {
+        return ("the outbox %s of %s has undelivered %s: %s. See ringfence outbox list, and let it"
+                        + " deliver them")
+                .formatted(outbox, partition, what, ids);
+    }
+
     private static String some(Collection<String> all) {
-        String first = all.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
-        return all.size() > NAMED_MAX
-                ? first + " and " + (all.size() - NAMED_MAX) + " more"
-                : first;
+        return some(all, all.size());
+    }
+
+    /** Names the first few of that many. */
+    static String some(Collection<String> first, long count) {
+        String named = first.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
+        return count > NAMED_MAX ? named + " and " + (count - NAMED_MAX) + " more" : named;
     }
 }

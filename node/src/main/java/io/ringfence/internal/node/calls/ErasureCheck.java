@@ -6,6 +6,7 @@ import io.ringfence.internal.node.partition.NodePartitions;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.entity.EntityEvent;
 import io.ringfence.internal.replica.entity.store.EntityMap;
+import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.OutboxQueue;
@@ -31,7 +32,8 @@ record ErasureCheck(Set<String> ids, List<Long> ends)
 
     /**
      * @param led the partitions that were searched
-     * @param written the entities that exist, or have a decision after the end of their partition
+     * @param written the entities that are stored, or have a decision after the end of their
+     *     partition
      */
     record Response(Set<Integer> led, List<Kept> kept, Set<String> written) {
         static Response empty() {
@@ -57,7 +59,7 @@ record ErasureCheck(Set<String> ids, List<Long> ends)
             for (var outbox : replica.effects().pending().outboxes().entrySet()) {
                 search(p, outbox.getKey(), outbox.getValue(), found.kept());
             }
-            search(new Partition(p, count), replica, found.written());
+            search(new Partition(p, count), replica, found);
             found.led().add(p);
         }
         return found;
@@ -86,7 +88,8 @@ record ErasureCheck(Set<String> ids, List<Long> ends)
         return ids.stream().anyMatch(id -> Partition.isFrom(event.pair(), id));
     }
 
-    private void search(Partition partition, GroupContext replica, Set<String> written) {
+    private void search(Partition partition, GroupContext replica, Response found) {
+        Set<String> written = found.written();
         EntityMap entities = (EntityMap) replica.published().state().orElseThrow().state();
         for (String id : ids) {
             boolean own = Partition.of(id, partition.count()) == partition.number();
@@ -97,7 +100,18 @@ record ErasureCheck(Set<String> ids, List<Long> ends)
             if (each.index().value() > ends.get(partition.number())
                     && each.content() instanceof Content.Decided decided) {
                 EntityEvent.deciderOf(decided).filter(ids::contains).ifPresent(written::add);
+                decided.effects()
+                        .acknowledged()
+                        .ifPresent(request -> search(partition.number(), request, found.kept()));
             }
+        }
+    }
+
+    /** An entry that takes events into the heap contains them. */
+    private void search(int partition, Acknowledgement request, List<Kept> kept) {
+        for (OutboxEvent each : request.detail().events()) {
+            if (!concerns(request.outbox(), each, false)) continue;
+            kept.add(new Kept(partition, request.outbox(), each.id().toString(), false));
         }
     }
 }

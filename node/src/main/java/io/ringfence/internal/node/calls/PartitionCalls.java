@@ -53,25 +53,18 @@ public final class PartitionCalls {
     static final String EARLIER_RELEASE = " runs an earlier release";
 
     private static final Map<Class<? extends Parameters<?>>, String> OPERATIONS =
-            Map.of(
-                    OperatorCall.class,
-                    "operate",
-                    PartitionsInspector.Request.class,
-                    "inspect",
-                    Freezing.class,
-                    "freeze",
-                    PurgeCheck.class,
-                    "check-purge",
-                    PurgeScrub.class,
-                    "scrub",
-                    ErasureCheck.class,
-                    "check-erasure",
-                    PurgeRounds.Request.class,
-                    "share-purge",
-                    JournalSamples.class,
-                    "resample",
-                    LeaderTransfers.Request.class,
-                    "transfer");
+            Map.ofEntries(
+                    Map.entry(OperatorCall.class, "operate"),
+                    Map.entry(PartitionsInspector.Request.class, "inspect"),
+                    Map.entry(Freezing.class, "freeze"),
+                    Map.entry(PurgeCheck.class, "check-purge"),
+                    Map.entry(PurgeScrub.class, "scrub"),
+                    Map.entry(ErasureCheck.class, "check-erasure"),
+                    Map.entry(BacklogSearch.class, "search-backlog"),
+                    Map.entry(FeedErasure.Request.class, "erase-records"),
+                    Map.entry(PurgeRounds.Request.class, "share-purge"),
+                    Map.entry(JournalSamples.class, "resample"),
+                    Map.entry(LeaderTransfers.Request.class, "transfer"));
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);

@@ -24,6 +24,9 @@ public final class Purge {
     private static final String EXTERNAL =
             "the external database of %s keeps deleted rows in its files. See \"Erasure\" in the"
                     + " manual";
+    private static final String KEYS =
+            "the nodes keep the key and the sequence number of each entity that was deleted while"
+                    + " its kind had a consumer or a retention. Run ringfence erase KIND KEY";
     private static final String HISTORY =
             "the history of %1$s keeps the states of deleted entities. Run ringfence erase KIND"
                     + " KEY, or for each key: DELETE FROM %1$s_history WHERE key = 'KEY'";
@@ -120,7 +123,9 @@ public final class Purge {
         // A delivery writes an entry with the event's metadata, and may publish further events.
         new PurgeBarrier(waits).awaitOutboxes();
         List<String> remaining = new ArrayList<>(new PurgeBarrier(waits).awaitOutboxes());
-        new PurgeRound(waits).run().external().forEach(n -> remaining.add(EXTERNAL.formatted(n)));
+        PurgeRound.Purged purged = new PurgeRound(waits).run();
+        if (purged.keepsKeys()) remaining.add(KEYS);
+        purged.external().forEach(node -> remaining.add(EXTERNAL.formatted(node)));
         host.tables().get().stream()
                 .filter(table -> table.history().isPresent())
                 .forEach(table -> remaining.add(HISTORY.formatted(table.name())));

@@ -6,12 +6,15 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.replica.context.GroupEffects;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.internal.effects.Streams;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -19,6 +22,9 @@ import java.util.stream.Stream;
 final class PurgeBarrier {
 
     private static final Duration DELIVERY = Duration.ofSeconds(5);
+    private static final String KEPT =
+            "the kind %1$s keeps the events of deleted entities until they expire. Run ringfence"
+                    + " erase %1$s KEY";
 
     private final PurgeWaits waits;
     private final List<EntryId> ends;
@@ -115,10 +121,14 @@ final class PurgeBarrier {
                                         || outbox.stopped().isPresent()
                                 ? Stream.empty()
                                 : Stream.of(name(status, outbox) + " to deliver"));
-        List<String> kept = new ArrayList<>();
+        Set<String> kept = new LinkedHashSet<>();
         for (PartitionStatus status : statuses) {
             for (OutboxStatus outbox : status.outboxes()) {
-                if (!isTable(outbox) && hasOld(status, outbox)) {
+                if (outbox.isRetention() && outbox.events() > 0) {
+                    kept.add(KEPT.formatted(outbox.name().substring(Streams.KEPT.length())));
+                } else if (isTable(outbox) && !outbox.handled() && hasOld(status, outbox)) {
+                    kept.add(unhandledHistory(outbox.name(), status.name()));
+                } else if (!isTable(outbox) && hasOld(status, outbox)) {
                     kept.add(
                             name(status, outbox)
                                     + " has undelivered events or messages from before the purge."
@@ -136,13 +146,22 @@ final class PurgeBarrier {
                 }
             }
         }
-        return kept;
+        return List.copyOf(kept);
     }
 
+    static String unhandledHistory(String consumer, String partition) {
+        return ("%1$s of %2$s keeps decisions for a history that the leader's node does not write."
+                        + " Add the table to all nodes, or run ringfence outbox remove %1$s")
+                .formatted(consumer, partition);
+    }
+
+    /** Waits until the tables that the leaders write have acknowledged the entries. */
     void awaitTables() {
         await(
                 (status, outbox) ->
-                        isTable(outbox) ? Stream.of(lag(status, outbox)) : Stream.empty());
+                        isTable(outbox) && outbox.handled()
+                                ? Stream.of(lag(status, outbox))
+                                : Stream.empty());
     }
 
     /**
@@ -168,7 +187,7 @@ final class PurgeBarrier {
 
     private static List<String> tablesOf(List<OutboxStatus> outboxes) {
         return outboxes.stream()
-                .filter(PurgeBarrier::isTable)
+                .filter(outbox -> isTable(outbox) && outbox.handled())
                 .map(table -> table.name().substring(GroupEffects.TABLE.length()))
                 .toList();
     }

@@ -8,10 +8,13 @@ import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.internal.snapshot.ReplicaRows;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.Streams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Asks a node what it still stores from before the markers of a purge, one for each partition. */
 record PurgeCheck(List<Marker> markers) implements PartitionCalls.NodeCall<PurgeCheck.Response> {
@@ -26,13 +29,19 @@ record PurgeCheck(List<Marker> markers) implements PartitionCalls.NodeCall<Purge
 
     /**
      * @param failures of snapshots, which no waiting mends
+     * @param keepsKeys whether deletions may have left the counts of their entities
      */
-    record Response(List<Left> left, List<String> failures) {}
+    record Response(List<Left> left, List<String> failures, boolean keepsKeys) {}
 
     @Override
     public Response serve(NodePartitions<?, ?> node) {
         PartitionHost<?, ?> host = node.host();
-        Response response = new Response(new ArrayList<>(), new ArrayList<>());
+        boolean keepsKeys =
+                IntStream.range(0, markers.size())
+                        .mapToObj(node::running)
+                        .flatMap(Optional::stream)
+                        .anyMatch(each -> keepsKeys(each.shared().effects().pending().feed()));
+        Response response = new Response(new ArrayList<>(), new ArrayList<>(), keepsKeys);
         List<ReplicaRows.Bound> bounds = new ArrayList<>();
         for (int p = 0; p < markers.size(); p++) {
             String id = Journal.persistenceId(host.nameOf(p), ReplicaId.of(host.here()));
@@ -45,6 +54,12 @@ record PurgeCheck(List<Marker> markers) implements PartitionCalls.NodeCall<Purge
         }
         if (response.left().isEmpty()) checkDisk(node, bounds, response.left());
         return response;
+    }
+
+    /** A stream that was removed may have been one of events. */
+    private static boolean keepsKeys(Feed feed) {
+        return feed.nextNumber() > feed.streams().size()
+                || feed.streamNames().stream().anyMatch(n -> Streams.kindOfEvents(n).isPresent());
     }
 
     private void checkReplica(int p, PublishedState replica, String name, Response response) {

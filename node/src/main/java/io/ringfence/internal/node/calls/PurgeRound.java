@@ -26,14 +26,16 @@ final class PurgeRound {
     /**
      * @param ends the last purged entry of each partition
      * @param external the nodes whose database is not embedded, and so was not rewritten
+     * @param keepsKeys whether deletions may have left the counts of their entities
      */
-    record Purged(List<EntryId> ends, List<String> external) {}
+    record Purged(List<EntryId> ends, List<String> external, boolean keepsKeys) {}
 
     /** What a partition has had left since some time, and when it gets another snapshot. */
     private record Stall(List<String> left, Deadline deadline) {}
 
     private final PurgeWaits waits;
     private final Map<Integer, Stall> stalls = new HashMap<>();
+    private boolean keepsKeys;
 
     PurgeRound(PurgeWaits waits) {
         this.waits = waits;
@@ -53,7 +55,7 @@ final class PurgeRound {
         for (String node : waits.nodes()) {
             if (!scrub(node)) external.add(node);
         }
-        return new Purged(barrier.ends(), external);
+        return new Purged(barrier.ends(), external, keepsKeys);
     }
 
     private List<PurgeCheck.Marker> mark(PurgeBarrier barrier) {
@@ -107,6 +109,7 @@ final class PurgeRound {
             if (!response.failures().isEmpty()) {
                 throw new PurgeWaits.Failure(response.failures().get(0));
             }
+            keepsKeys |= response.keepsKeys();
             for (PurgeCheck.Left each : response.left()) {
                 left.add(each.what());
                 if (!each.mayStall()) continue;
