@@ -129,6 +129,7 @@ final class AppliedDigest {
             addByte(each.fromOldest() ? 1 : 0);
             addLong(each.retentionMillis());
         }
+        if (change.absent().isPresent()) add(Payload.utf8(String.join(" ", change.absent().get())));
     }
 
     /** Entries that earlier builds can write must keep their digest. */

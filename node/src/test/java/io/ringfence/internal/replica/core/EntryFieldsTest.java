@@ -348,6 +348,9 @@ class EntryFieldsTest {
     }
 
     private static Object valueOf(Type type) {
+        if (type instanceof ParameterizedType list && list.getRawType().equals(List.class)) {
+            return other(type, List.of());
+        }
         assertThat(VALUES).as("a value for the new type").containsKey(type);
         return VALUES.get(type);
     }
