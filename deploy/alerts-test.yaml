@@ -368,6 +368,22 @@ tests:
         exp_samples:
           - {labels: '{group="g", outbox="mails", severity="ticket"}', value: 1}
 
+  - name: an outbox and a history hold more than 1 GiB; kept events do not count
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_outbox_size_bytes{group="g-1", replica="r1", outbox="mails"}', values: 0 2000000000x10}
+      - {series: 'ringfence_outbox_size_bytes{group="g-1", replica="r1", outbox="bills"}', values: 1000000x10}
+      - {series: 'ringfence_table_lag_size_bytes{group="g-1", replica="r1", table="carts"}', values: 0 2000000000x10}
+      - {series: 'ringfence_kept_size_bytes{group="g-1", replica="r1", kind="cart"}', values: 9000000000x10}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: RingfenceBacklogLarge, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceBacklogLarge", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", outbox="mails", severity="ticket"}', value: 1}
+          - {labels: '{group="g-1", table="carts", severity="ticket"}', value: 1}
+
   - name: an outbox has stopped
     interval: 1m
     input_series:

@@ -224,9 +224,22 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: >-
-            The outbox {{ $labels.outbox }} of {{ $labels.group }} is blocked, and rejects commands once it is full.
-            Correct the cause that ./ringfence outbox list shows, or skip the event.
+            An event has waited for {{ $value | humanizeDuration }} in the outbox {{ $labels.outbox }} of
+            {{ $labels.group }}. Correct the cause that ./ringfence outbox list shows, or skip the event.
           manual: docs/use/outbox.md#when-delivery-fails
+
+      - alert: RingfenceBacklogLarge
+        expr: |
+          max by (cluster, namespace, job, group, outbox, table) (
+            ringfence_outbox_size_bytes > 1073741824 or ringfence_table_lag_size_bytes > 1073741824)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $value | humanize1024 }}B wait for {{ $labels.outbox }}{{ $labels.table }} of {{ $labels.group }}, on the
+            disk of every replica. Correct the cause that ./ringfence outbox list shows, or remove a consumer that no
+            release needs.
+          manual: docs/operate/memory.md#the-disk
 
       - alert: RingfenceMessagesHeld
         expr: |
@@ -280,8 +293,8 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: >-
-            The table {{ $labels.table }} of {{ $labels.group }} is behind or cannot be written, and its history may get
-            a gap. Correct the cause that ./ringfence outbox list shows.
+            The table {{ $labels.table }} of {{ $labels.group }} is behind or cannot be written.
+            Correct the cause that ./ringfence outbox list shows.
           manual: docs/operate/monitoring.md#tables
 
       - alert: RingfenceTableRefusesRows

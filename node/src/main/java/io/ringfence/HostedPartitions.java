@@ -23,6 +23,7 @@ import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
 import io.ringfence.internal.node.NodeGroups;
+import io.ringfence.internal.node.calls.FeedCall;
 import io.ringfence.internal.node.calls.OperatorCall.Action;
 import io.ringfence.internal.node.calls.OutboxChange;
 import io.ringfence.internal.node.calls.PartitionOperations;
@@ -30,6 +31,7 @@ import io.ringfence.internal.node.calls.Purge;
 import io.ringfence.internal.node.partition.NodePartitions;
 import io.ringfence.internal.replica.context.Groups;
 import io.ringfence.internal.replica.entity.EntityMachine;
+import io.ringfence.internal.replica.group.FeedCommands;
 import io.ringfence.internal.replica.metrics.Traces;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
@@ -38,7 +40,9 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -231,7 +235,8 @@ public final class HostedPartitions<C, R> extends Facade<PartitionOperations<C, 
      * Calls {@link GroupHandle#acceptPosition} wherever an outbox has stopped. Each result is the
      * number of outboxes that have resumed.
      *
-     * @param outbox empty for all outboxes, and for all gaps in the messages between partitions
+     * @param outbox empty for all outboxes but those that were rewound, and for all gaps in the
+     *     messages between partitions
      */
     public CompletionStage<List<Outcome<Long>>> acceptPosition(
             Optional<String> outbox, Duration within) {
@@ -246,6 +251,32 @@ public final class HostedPartitions<C, R> extends Facade<PartitionOperations<C, 
     /** Like {@link #retryDeadLetters}, but removes the dead letters. This cannot be undone. */
     public CompletionStage<List<Outcome<Long>>> dropDeadLetters(String outbox, Duration within) {
         return change(new OutboxChange(Action.DROP, Optional.of(outbox)), within);
+    }
+
+    /**
+     * Makes a consumer get the kept events again. Each result is the number of events that then
+     * wait. A {@code jdbc} consumer has stopped where the outcome is {@code Done}. Once all
+     * partitions are done, remove what the events have written, and call {@link #acceptPosition}
+     * with its name.
+     *
+     * @param to the time of the first event; empty for the oldest kept one
+     */
+    public CompletionStage<List<Outcome<Long>>> rewind(
+            String consumer, Optional<Instant> to, Duration within) {
+        return change(
+                FeedCall.Action.REWIND,
+                consumer,
+                to.map(Instant::toEpochMilli).orElse(null),
+                within);
+    }
+
+    /**
+     * Removes an outbox of entities, or the history {@code table.NAME}, unless a node still has it.
+     * For {@code kept.KIND}, it shortens the retention to that of the running release. Each result
+     * is the number of events and dead letters that were given up. This cannot be undone.
+     */
+    public CompletionStage<List<Outcome<Long>>> removeOutbox(String outbox, Duration within) {
+        return change(FeedCall.Action.REMOVE, outbox, null, within);
     }
 
     /** Calls {@link GroupHandle#snapshot} on every partition. They are not of one moment. */
@@ -313,6 +344,24 @@ public final class HostedPartitions<C, R> extends Facade<PartitionOperations<C, 
                 (node, p) ->
                         change.in(operations.latestCalls(), p, end)
                                 .thenApply(done -> done.map(sum)));
+    }
+
+    private CompletionStage<List<Outcome<Long>>> change(
+            FeedCall.Action action, String name, Long timeMillis, Duration within) {
+        Deadline end = Deadline.after(within);
+        FeedCall call = new FeedCall(action, name, timeMillis, end.left().toMillis());
+        BiFunction<NodePartitions<C, R>, Integer, CompletionStage<Outcome<Long>>> send =
+                (node, p) ->
+                        call.send(operations.latestCalls(), p, end)
+                                .thenApply(done -> done.map(FeedCommands.Result::events));
+        return request(end, any -> call.check(operations.latestCalls()))
+                .thenCompose(
+                        checked -> {
+                            if (checked instanceof Outcome.Done<?>) return each(end, send);
+                            Outcome<Long> rejected = Requester.notDone(checked);
+                            return CompletableFuture.completedFuture(
+                                    Collections.nCopies(count(), rejected));
+                        });
     }
 
     private <T> CompletionStage<List<Outcome<T>>> each(

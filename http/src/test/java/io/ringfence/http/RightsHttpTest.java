@@ -70,6 +70,8 @@ class RightsHttpTest {
             POST /v1/outboxes/accept        | operate
             POST /v1/outboxes/{name}/skip   | operate
             POST /v1/outboxes/{name}/accept | operate
+            POST /v1/outboxes/{name}/rewind | operate
+            POST /v1/outboxes/{name}/remove | operate
             POST /v1/outboxes/{name}/dead-letters/retry | operate
             POST /v1/outboxes/{name}/dead-letters/drop | operate
             GET /v1/inspect/entries         | inspect

@@ -157,7 +157,7 @@ class StatusPageTest {
                         "history 1,200 390.6 KiB 3/17 90 s 0",
                         "attempt 9 failed: <b>refused</b>",
                         "mails 1 300 B 3/20 5.0 s 0",
-                        "the leader's node has no handler, so the events are kept");
+                        "the leader's node has no handler, so the events wait");
         paint("effects");
     }
 

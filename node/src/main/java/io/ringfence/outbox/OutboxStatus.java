@@ -81,7 +81,7 @@ public record OutboxStatus(
     public Optional<String> problem() {
         if (!handled) {
             return Optional.of(
-                    "the leader's node has no handler, so the events are kept"
+                    "the leader's node has no handler, so the events wait"
                             + lastError.map(advice -> ". " + advice).orElse(""));
         }
         if (name.equals(Envelope.HELD) || isRetention()) return lastError;

@@ -5,6 +5,7 @@ import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
@@ -15,14 +16,26 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.entity.Entity;
+import io.ringfence.internal.replica.feed.FeedReader;
+import io.ringfence.internal.replica.feed.FeedTimes;
+import io.ringfence.internal.replica.group.LocalGroupHandle;
+import io.ringfence.internal.replica.inspect.Inspector;
+import io.ringfence.internal.replica.inspect.Listing;
+import io.ringfence.internal.replica.inspect.Page;
+import io.ringfence.internal.replica.memory.NodeDisk;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.FeedStream;
+import io.ringfence.protocol.internal.effects.OutboxEvent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,14 +131,14 @@ class FeedOperationsTest {
     }
 
     @Test
-    void theStatusCountsWhatWaitsInTheLogAndOnDisk() throws Exception {
+    void backlogsAndKeptEventsAreCountedUntilTheyAreSkippedOrExpire() throws Exception {
         host = release(MONTH).start();
         List<EntryId> entries = new ArrayList<>();
         for (int i = 0; i < 30; i++) entries.add(write(20, 10_000));
         awaitWaiting("mails", 600, entries.get(0), 0);
         assertThat(status("mails").bytes()).isBetween(6_000_000L, 6_100_000L);
         assertThat(status("mails").problem().orElseThrow())
-                .contains("no handler", "5.8 MiB", "ringfence outbox remove mails");
+                .contains("no handler", "KiB of disk", "ringfence outbox remove mails");
         assertThat(status("kept.diary").isRetention()).isTrue();
         assertThat(status("kept.diary").problem()).isEmpty();
 
@@ -147,17 +160,81 @@ class FeedOperationsTest {
                 .contains(
                         "the group keeps these events for 30 days, but this release only for 1s. To"
                                 + " confirm that, run ringfence outbox shorten diary");
+        assertTimesAreFound(entries);
+        assertThat(inspectedIds("mails"))
+                .hasSize(180)
+                .doesNotHaveDuplicates()
+                .startsWith(entries.get(21) + ".0");
+
+        only(host.partitioned(group).removeOutbox("kept.diary", TIMEOUT)).orElseThrow();
+        await(() -> assertThat(status("kept.diary").events()).isZero());
+        assertThat(status("kept.diary").problem()).isEmpty();
+        assertThat(only(host.partitioned(group).removeOutbox("mails", TIMEOUT)).orElseThrow())
+                .isEqualTo(180);
+
+        EntryId late = write(3, 1);
+        awaitWaiting("mails", 3, late, 0);
+        await(() -> assertThat(status("kept.diary").events()).isZero());
+        assertThat(status("mails").ageMillis())
+                .as("the age of an expired event")
+                .isGreaterThanOrEqualTo(1_000);
+        assertThatAFullDiskNamesTheBacklog();
     }
 
-    @Test
-    void keptEventsExpire() throws Exception {
-        host = release(Duration.ofSeconds(1)).start();
-        write(3, 1);
-        await(() -> assertThat(status("mails").events()).isEqualTo(3));
-
+    private void assertThatAFullDiskNamesTheBacklog() {
+        for (int i = 0; i < 6; i++) write(20, 10_000);
         await(() -> assertThat(status("kept.diary").events()).isZero());
+        NodeDisk.of(host.system()).assumeFreeBytes(25 << 20);
+        var diaries = host.entities(Diary.class);
+        await(
+                () ->
+                        assertThat(
+                                        diaries.submit(new Write("b", 1, 1), TIMEOUT)
+                                                .toCompletableFuture()
+                                                .join())
+                                .asString()
+                                .contains("the backlog of mails in the group shop takes 1 MiB"));
+    }
 
-        assertThat(status("mails").ageMillis()).isGreaterThanOrEqualTo(1_000);
-        assertThat(status("mails").events()).isEqualTo(3);
+    private void assertTimesAreFound(List<EntryId> entries) throws InterruptedException {
+        FeedReader reader =
+                FeedReader.await(LocalGroupHandle.of(partition()).running().shared(), Index.ZERO);
+        FeedStream stream = reader.feed().stream("events.diary").orElseThrow();
+        assertThat(reader.table().feed().of(stream).segments()).hasSizeGreaterThan(2);
+        List<OutboxEvent> all = new ArrayList<>();
+        reader.after(stream, EventId.ZERO).forEachRemaining(each -> all.add(each.event()));
+        assertThat(all).hasSize(20 * entries.size());
+        for (int n = 0; n < all.size(); n += 20) {
+            for (long time : List.of(all.get(n).stampMillis(), all.get(n).stampMillis() + 1)) {
+                EventId position =
+                        new FeedTimes(reader).positionAt(List.of(stream), EventId.ZERO, time);
+                assertThat(all)
+                        .allMatch(
+                                each ->
+                                        each.id().isAfter(position)
+                                                == (each.stampMillis() >= time));
+            }
+        }
+    }
+
+    private List<String> inspectedIds(String outbox) {
+        Inspector inspector = LocalGroupHandle.of(partition()).inspector().orElseThrow();
+        List<String> ids = new ArrayList<>();
+        OptionalLong from = OptionalLong.empty();
+        do {
+            JsonNode page =
+                    inspector
+                            .read(
+                                    new Listing(Listing.Kind.OUTBOX, outbox),
+                                    new Page("", from, 47, 0))
+                            .toCompletableFuture()
+                            .join();
+            page.path("items").forEach(each -> ids.add(each.path("id").asText()));
+            from =
+                    page.hasNonNull("next")
+                            ? OptionalLong.of(page.path("next").asLong())
+                            : OptionalLong.empty();
+        } while (from.isPresent());
+        return ids;
     }
 }

@@ -24,6 +24,9 @@ function row(outbox) {
 
 export const isMessages = outbox => outbox.name.startsWith("to.");
 
+export const isKept = outbox => outbox.name.startsWith("kept.");
+export const kindOf = name => name.slice("kept.".length);
+
 const where = o => (o.group ?? "this partition") + (isMessages(o) ? " " + o.name : "");
 const sentences = (all, text) => byText(all.filter(text).map(o => [where(o), text(o)]));
 
@@ -42,9 +45,23 @@ function showTables(tables, outboxes) {
     cells: [el("th", { scope: "row" }, name), el("td", {}, summary)] })) }]);
 }
 
+const total = (all, field) => all.reduce((sum, o) => sum + (o[field] ?? 0), 0);
+const oldestAge = all => total(all, "events") ? span(Math.max(...all.map(o => o.ageMillis))) : "–";
+
+function showKept(outboxes) {
+  const names = [...new Set(outboxes.filter(isKept).map(o => o.name))].sort();
+  show("kept", names.length > 0);
+  table("kept", ["Retention", "Kept events", "Size", "Oldest"], [{ rows: names.map(name => {
+    const all = outboxes.filter(o => o.name === name);
+    return { replica: null, away: false, notes: problemNotes(all), cells: [
+      el("th", { scope: "row" }, name), el("td", {}, count(total(all, "events"))),
+      el("td", {}, bytes(total(all, "bytes"))), el("td", {}, oldestAge(all))] };
+  }) }]);
+}
+
 /** One outbox in all partitions, with a note for each problem. */
 function sumRow([name, all]) {
-  const sum = field => all.reduce((total, o) => total + (o[field] ?? 0), 0);
+  const sum = field => total(all, field);
   const dead = sentences(all, o => o.deadLetters && many(o.deadLetters, ...LETTERS));
   const stopped = all.filter(o => o.stopped).length;
   return { replica: null, away: false,
@@ -54,7 +71,7 @@ function sumRow([name, all]) {
       el("th", { scope: "row" }, name), el("td", {}, count(sum("events"))),
       el("td", {}, bytes(sum("bytes"))),
       el("td", { class: stopped ? "bad" : null }, stopped ? count(stopped) : "–"),
-      el("td", {}, sum("events") ? span(Math.max(...all.map(o => o.ageMillis))) : "–"),
+      el("td", {}, oldestAge(all)),
       el("td", { class: dead.length ? "warn" : null }, count(sum("deadLetters")))] };
 }
 
@@ -70,13 +87,14 @@ export function showAllEffects({ timers, outboxes, tables = [], unanswered }) {
   showTimers(timers, unanswered.length
     ? " These figures lack " + unanswered.map(p => p.name).join(", ") + "." : "");
   const byName = new Map();
-  for (const each of outboxes.filter(o => !o.table)) {
+  for (const each of outboxes.filter(o => !o.table && !isKept(o))) {
     const name = isMessages(each) ? "messages between partitions" : each.name;
     byName.set(name, [...byName.get(name) ?? [], each]);
   }
   show("outboxes", byName.size > 0);
   table("outboxes", COLUMNS.with(3, "Stopped"),
     [{ rows: [...byName].sort(([a], [b]) => a.localeCompare(b)).map(sumRow) }]);
+  showKept(outboxes);
   showTables(tables, outboxes);
   showRepairs(outboxes);
 }
@@ -89,8 +107,9 @@ export function showEffects(replicas) {
   if (!leader?.timers) return;
   const { timers, outboxes } = leader;
   showTimers(timers, "");
-  const rows = outboxes.filter(o => !o.table).map(row);
+  const rows = outboxes.filter(o => !o.table && !isKept(o)).map(row);
   show("outboxes", rows.length > 0);
   table("outboxes", COLUMNS, [{ rows }]);
+  showKept(outboxes);
   showTables(outboxes.flatMap(o => o.table ?? []), outboxes);
 }

@@ -1,6 +1,6 @@
 // The inspector. It reads only when it is asked to, and shows users' data only as text.
 import { button, byId, count, el, many, moment, setText, show, span, table } from "./dom.js";
-import { isMessages } from "./effects.js";
+import { isKept, isMessages, kindOf } from "./effects.js";
 import { LETTERS, byText, hasFailed, report, request, whyNot } from "./requests.js";
 
 const PAGE_ITEMS = 20;
@@ -70,7 +70,7 @@ function entryRow(e) {
   return row([header(e.id), time(e.time),
     el("td", { class: e.commandType ? null : "quiet" }, what),
     cell(...(e.events ?? [e.command ?? e.content])), reply],
-  [...messages(e), ...notes(e, ["deleted", "timer", "scheduled", "cancelled", "published",
+  [...messages(e), ...notes(e, ["deleted", "timer", "scheduled", "cancelled", "published", "subscribed",
     ...(e.received ? [] : ["acknowledged"]), "metadata"])]);
 }
 
@@ -296,7 +296,9 @@ export function showInspector(status) {
   // There is an outbox for the messages to each partition.
   const names = (status.outboxes ?? [])
     .filter(o => !o.table && (group === null || !isMessages(o) || o.problem)).map(o => o.name);
-  const outboxes = [...new Set(names.sort())].flatMap(name => [waiting(name), dead(name)]);
+  const outboxes = [...new Set(names.sort())]
+    .flatMap(name => isKept({ name }) ? [{ ...waiting(name), title: "Kept events of " + kindOf(name) }]
+      : [waiting(name), dead(name)]);
   const next = [ENTRIES, STATE, ...(status.timers ? [TIMERS] : []), ...outboxes];
   if (next.map(v => v.title).join() === views.map(v => v.title).join()) return;
   views = next;

@@ -35,7 +35,8 @@ async function perform({ path, verb, unit, question }) {
 /** The buttons are replaced only when they change, so that they keep the focus. */
 export function showRepairs(outboxes) {
   const dead = new Set(outboxes.filter(o => o.deadLetters).map(o => o.name).sort());
-  const stopped = outboxes.filter(o => o.stopped);
+  // A rewound consumer waits until its read model has been emptied.
+  const stopped = outboxes.filter(o => o.stopped && o.stopped !== "rewound");
   const tables = [...new Set(stopped.flatMap(o => o.table?.name ?? []).sort())];
   const accept = tables.length ? { ...ACCEPT, question: ACCEPT.question
     + " This also replaces all rows of the tables " + tables.join(", ") + "." } : ACCEPT;

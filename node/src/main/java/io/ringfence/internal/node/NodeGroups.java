@@ -345,6 +345,8 @@ public final class NodeGroups {
                 GroupTypes types, Path directory, GroupContext table, AtomicBoolean explained) {
             this.explained = explained;
             this.table = table;
+            NodeDisk.of(system)
+                    .addBacklogs(() -> GroupEffects.backlogBytes(table.group(), effects));
             this.directory = directory;
             this.types = types;
         }

@@ -42,6 +42,11 @@ public final class Streams {
         return after(HISTORY, stream);
     }
 
+    /** Empty unless the stream is one of {@link #published}. */
+    public static Optional<String> outboxOf(String stream) {
+        return after(PUBLISHED, stream);
+    }
+
     public static boolean isEventsOf(String stream, String kind) {
         return is(stream, EVENTS, kind);
     }

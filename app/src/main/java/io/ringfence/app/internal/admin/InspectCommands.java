@@ -30,6 +30,12 @@ import picocli.CommandLine.Parameters;
         },
         synopsisSubcommandLabel = "COMMAND")
 public final class InspectCommands {
+    static String span(long millis) {
+        Duration span = Duration.ofMillis(millis);
+        if (span.toDays() > 1) return span.toDays() + " days";
+        return span.toHours() > 1 ? span.toHours() + " hours" : span.toSeconds() + " s";
+    }
+
     /** Reads pages until it has enough items. */
     abstract static class Listing extends ClientCommand {
         private static final int PAGE_ITEMS_MAX = 500;
@@ -117,12 +123,6 @@ public final class InspectCommands {
                                         : "");
             } else return;
             console.err().println(Table.plain(text));
-        }
-
-        private static String span(long millis) {
-            Duration span = Duration.ofMillis(millis);
-            if (span.toDays() > 1) return span.toDays() + " days";
-            return span.toHours() > 1 ? span.toHours() + " hours" : span.toSeconds() + " s";
         }
 
         private void printMissing(String partition, String reason) {
@@ -239,7 +239,9 @@ public final class InspectCommands {
 
     @Command(
             name = "outbox",
-            description = "Shows the events that wait in an outbox, the oldest first.")
+            description =
+                    "Shows the events that wait in an outbox, or those of kept.KIND, the oldest"
+                            + " first.")
     public static final class Outbox extends Listing {
         @Parameters(paramLabel = "OUTBOX", description = "The name of the outbox.")
         private String name;

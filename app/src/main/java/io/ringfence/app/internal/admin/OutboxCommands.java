@@ -12,8 +12,12 @@ import io.ringfence.app.internal.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.internal.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Streams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,16 +48,62 @@ public final class OutboxCommands {
     public static String title(JsonNode outbox) {
         String partition = outbox.has("group") ? " of " + outbox.path("group").asText() : "";
         if (outbox.has("table")) return "table " + outbox.at("/table/name").asText() + partition;
-        return "outbox " + outbox.path("name").asText() + partition;
+        return (isRetention(outbox) ? "" : "outbox ") + outbox.path("name").asText() + partition;
     }
 
-    /** A list of outboxes also contains the tables of states. Returns those, or all the others. */
+    /**
+     * Returns the tables of states in a list of outboxes, or its outboxes. Neither has retentions.
+     */
     public static List<JsonNode> select(JsonNode outboxes, boolean tables) {
         List<JsonNode> selected = new ArrayList<>();
         for (JsonNode each : outboxes) {
-            if (each.has("table") == tables) selected.add(each);
+            if (each.has("table") == tables && !isRetention(each)) selected.add(each);
         }
         return selected;
+    }
+
+    public static boolean isRetention(JsonNode outbox) {
+        return outbox.path("name").asText().startsWith(Streams.KEPT);
+    }
+
+    /** One line for each retention, and for each outbox whose events wait, over all partitions. */
+    static List<String> backlogs(Iterable<JsonNode> outboxes, boolean onlyRetentions) {
+        Map<String, List<JsonNode>> byName = new TreeMap<>();
+        for (JsonNode each : outboxes) {
+            boolean lags =
+                    !onlyRetentions
+                            && !each.has("table")
+                            && each.path("events").asLong() > 0
+                            && !each.path("name").asText().contains(".");
+            if (lags || isRetention(each)) {
+                byName.computeIfAbsent(each.path("name").asText(), any -> new ArrayList<>())
+                        .add(each);
+            }
+        }
+        return byName.values().stream().map(OutboxCommands::backlog).toList();
+    }
+
+    private static String backlog(List<JsonNode> parts) {
+        long events = parts.stream().mapToLong(each -> each.path("events").asLong()).sum();
+        long bytes = parts.stream().mapToLong(each -> each.path("bytes").asLong()).sum();
+        long millis =
+                parts.stream().mapToLong(each -> each.path("ageMillis").asLong()).max().orElse(0);
+        String title =
+                (isRetention(parts.get(0)) ? "" : "outbox ") + parts.get(0).path("name").asText();
+        String age =
+                events == 0 ? "" : ", the oldest from " + InspectCommands.span(millis) + " ago";
+        return Table.plain(
+                String.format(
+                        Locale.ROOT,
+                        "%s: %s, %.1f MiB%s",
+                        title,
+                        events(events),
+                        bytes / (double) (1 << 20),
+                        age));
+    }
+
+    static String events(long count) {
+        return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "event" : "events");
     }
 
     public static String lag(JsonNode table) {
@@ -104,8 +154,8 @@ public final class OutboxCommands {
     @Command(
             name = "list",
             description =
-                    "Lists the outboxes that contain events or have a handler, and the tables of"
-                            + " states, with their last errors.")
+                    "Lists the outboxes that contain events or have a handler, the tables of states"
+                            + " and the kept events, with their last errors.")
     public static final class ListAll extends OutboxCommand {
         @Override
         public Integer call() {
@@ -120,6 +170,7 @@ public final class OutboxCommands {
             if (!queues.isEmpty()) lines.addAll(table(queues).lines());
             else if (silent.isEmpty()) lines.add("no outbox contains events or has a handler");
             select(outboxes, true).forEach(table -> lines.add(lag(table)));
+            lines.addAll(backlogs(outboxes, true));
             lines.addAll(problems(outboxes));
             printResult(response, String.join(System.lineSeparator(), lines));
             if (silent.isEmpty()) return Exit.OK;
@@ -156,20 +207,24 @@ public final class OutboxCommands {
             description =
                     "Removes events from an outbox without delivering them. This cannot be undone.")
     public static final class Skip extends OutboxCommand {
-        @Parameters(paramLabel = "OUTBOX", description = "The name of the outbox.")
+        @Parameters(
+                paramLabel = "OUTBOX",
+                description =
+                        "The name of the outbox, or table.NAME to leave a gap in its history.")
         private String name;
 
         @Option(
                 names = "--up-to",
                 paramLabel = "E/I[.P]",
-                required = true,
                 description =
                         "The last event that is removed, as outbox list prints it under NEXT, such"
-                            + " as 3/1207.1. An entry, such as 3/1207, stands for all its events.")
+                            + " as 3/1207.1. An entry, such as 3/1207, stands for all its events. A"
+                            + " table needs none.")
         private String upTo;
 
         @Override
         public Integer call() {
+            if (upTo == null) return skipHistory();
             String path = "/" + NodeCalls.escaped(name) + "/skip?up-to=" + NodeCalls.escaped(upTo);
             return printResult(
                     post(path).json(),
@@ -179,13 +234,29 @@ public final class OutboxCommands {
                             + (upTo.contains(".") ? "event " : "entry ")
                             + upTo);
         }
+
+        private int skipHistory() {
+            if (!name.startsWith(OutboxStatus.TABLE)) {
+                throw new CommandFailure(
+                        Exit.USAGE, "give the last event to skip, such as --up-to 3/1207.1");
+            }
+            return post("/" + NodeCalls.escaped(name) + "/skip")
+                    .print(
+                            "",
+                            each ->
+                                    String.format(
+                                            Locale.ROOT,
+                                            "skipped %,d decisions of the history",
+                                            each.path("events").asLong()));
+        }
     }
 
     @Command(
             name = "accept",
             description =
                     "Resumes an outbox that has stopped at a gap in its read model or its messages,"
-                            + " or at the position of another group. Lost events stay lost.")
+                        + " at the position of another group, or after a rewind. Lost events stay"
+                        + " lost.")
     public static final class Accept extends OutboxCommand {
         @Parameters(arity = "0..1", paramLabel = "OUTBOX", description = "The name of the outbox.")
         private String name;
@@ -193,8 +264,8 @@ public final class OutboxCommands {
         @Option(
                 names = "--all",
                 description =
-                        "Every outbox that has stopped, and every gap in the messages between"
-                                + " partitions. It is no error if there is none.")
+                        "Every outbox that has stopped, unless it was rewound, and every gap in the"
+                                + " messages between partitions. It is no error if there is none.")
         private boolean all;
 
         @Override

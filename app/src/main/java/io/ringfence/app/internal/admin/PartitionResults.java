@@ -12,6 +12,7 @@ import io.ringfence.internal.client.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The response to a request that reports each partition, if the group has any. */
 public record PartitionResults(ClientCommand command, JsonNode json) {
@@ -36,6 +37,11 @@ public record PartitionResults(ClientCommand command, JsonNode json) {
      * @throws CommandFailure after printing, if a partition has failed
      */
     public int print(String whole, Function<JsonNode, String> done) {
+        return print(whole, done, List::of);
+    }
+
+    /** Also prints further lines, if all partitions are done. */
+    int print(String whole, Function<JsonNode, String> done, Supplier<List<String>> then) {
         List<String> lines = new ArrayList<>();
         boolean unknown = false;
         for (JsonNode each : json.path("partitions")) {
@@ -50,6 +56,7 @@ public record PartitionResults(ClientCommand command, JsonNode json) {
             unknown |= outcome.equals("unknown");
             lines.add(Table.plain(each.path("name").asText() + ": " + text));
         }
+        if (!json.has("detail")) lines.addAll(then.get());
         command.printResult(
                 json, lines.isEmpty() ? whole : String.join(System.lineSeparator(), lines));
         if (!json.has("detail")) return Exit.OK;

@@ -35,6 +35,7 @@ final class PartitionsStatusLines {
         List<String> lines = new ArrayList<>(summary(cluster.path("health")));
         lines.add("");
         lines.addAll(table.lines());
+        lines.addAll(OutboxCommands.backlogs(outboxesOfLeaders(cluster), false));
         for (JsonNode each : cluster.path("tables")) {
             lines.add(
                     Table.plain(
@@ -45,6 +46,18 @@ final class PartitionsStatusLines {
         }
         lines.addAll(remarks);
         return lines;
+    }
+
+    private static List<JsonNode> outboxesOfLeaders(JsonNode cluster) {
+        List<JsonNode> outboxes = new ArrayList<>();
+        for (JsonNode partition : cluster.path("partitions")) {
+            for (JsonNode replica : partition.path("replicas")) {
+                if (replica.path("replica").equals(partition.path("leader"))) {
+                    replica.path("outboxes").forEach(outboxes::add);
+                }
+            }
+        }
+        return outboxes;
     }
 
     /** The summary of a group's health, with each problem on a line of its own. */

@@ -1,5 +1,6 @@
 package io.ringfence.app.internal.cli;
 
+import io.ringfence.app.internal.admin.ConsumerCommands;
 import io.ringfence.app.internal.admin.GroupCommands;
 import io.ringfence.app.internal.admin.InitCommand;
 import io.ringfence.app.internal.admin.InspectCommands;
@@ -98,6 +99,9 @@ final class CommandTree {
                     Map.entry("outbox accept", OutboxCommands.Accept.class),
                     Map.entry("outbox retry", OutboxCommands.Retry.class),
                     Map.entry("outbox drop", OutboxCommands.Drop.class),
+                    Map.entry("outbox rewind", ConsumerCommands.Rewind.class),
+                    Map.entry("outbox remove", ConsumerCommands.Remove.class),
+                    Map.entry("outbox shorten", ConsumerCommands.Shorten.class),
                     Map.entry("inspect", InspectCommands.class),
                     Map.entry("inspect entries", InspectCommands.Entries.class),
                     Map.entry("inspect state", InspectCommands.State.class),

@@ -15,10 +15,14 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.status.StatusJson;
+import io.ringfence.internal.node.calls.FeedCall;
 import io.ringfence.internal.node.calls.OperatorCall;
 import io.ringfence.internal.node.calls.OperatorCall.Action;
 import io.ringfence.internal.node.calls.OutboxChange;
+import io.ringfence.outbox.OutboxStatus;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -45,12 +49,20 @@ record OutboxRoutes(Outboxes outboxes) {
         CompletionStage<Response> change(Request request, OperatorCall call);
 
         CompletionStage<Response> acceptAll(Request request);
+
+        CompletionStage<Response> change(Request request, FeedCall call);
     }
 
     void addTo(Routes routes) {
         routes.on("GET", "/v1/outboxes", Access.STATUS, outboxes::list)
                 .on("POST", "/v1/outboxes/accept", Access.OPERATE_DATA, outboxes::acceptAll)
                 .on("POST", OUTBOX + "/skip", Access.OPERATE_DATA, this::skip)
+                .on("POST", OUTBOX + "/rewind", Access.OPERATE_DATA, this::rewind)
+                .on(
+                        "POST",
+                        OUTBOX + "/remove",
+                        Access.OPERATE_DATA,
+                        (request, name) -> change(request, FeedCall.Action.REMOVE, name, null))
                 .on(
                         "POST",
                         OUTBOX + "/accept",
@@ -68,7 +80,32 @@ record OutboxRoutes(Outboxes outboxes) {
                         (request, name) -> change(request, Action.DROP, name, event(request)));
     }
 
+    private CompletionStage<Response> rewind(Request request, String encoded) {
+        String to = request.query("to").orElse("");
+        return change(
+                request, FeedCall.Action.REWIND, encoded, to.equals("oldest") ? null : millis(to));
+    }
+
+    private static Long millis(String time) {
+        try {
+            return OffsetDateTime.parse(time).toInstant().toEpochMilli();
+        } catch (DateTimeException | ArithmeticException e) {
+            throw Refusal.badRequest("to must be oldest, or a time such as 2027-01-31T12:00:00Z");
+        }
+    }
+
+    private CompletionStage<Response> change(
+            Request request, FeedCall.Action action, String encoded, Long timeMillis) {
+        String name = PercentEncoding.decode("outbox", encoded);
+        long millis = Requests.timeout(request, outboxes.settings()).toMillis();
+        return outboxes.change(request, new FeedCall(action, name, timeMillis, millis));
+    }
+
     private CompletionStage<Response> skip(Request request, String encoded) {
+        if (request.query("up-to").isEmpty()
+                && PercentEncoding.decode("outbox", encoded).startsWith(OutboxStatus.TABLE)) {
+            return change(request, FeedCall.Action.SKIP, encoded, null);
+        }
         Optional<String> upTo = request.query("up-to").filter(UP_TO.asMatchPredicate());
         if (upTo.isEmpty()) {
             throw Refusal.badRequest(
@@ -134,6 +171,11 @@ record OutboxRoutes(Outboxes outboxes) {
             return Outcomes.toResponse(
                     Outcomes.withTimeout(accepted, end.timeout()),
                     done -> Json.response(200, changed(done.result())));
+        }
+
+        @Override
+        public CompletionStage<Response> change(Request request, FeedCall call) {
+            throw Refusal.badRequest("this needs the address of a group of entities");
         }
 
         /** A request that is meant for another partition must not hit this one's events. */

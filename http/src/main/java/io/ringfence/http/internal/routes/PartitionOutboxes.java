@@ -12,15 +12,20 @@ import io.ringfence.http.internal.server.HttpSettings;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.status.PartitionsStatus;
+import io.ringfence.internal.node.calls.FeedCall;
 import io.ringfence.internal.node.calls.OperatorCall;
 import io.ringfence.internal.node.calls.OutboxChange;
+import io.ringfence.internal.node.calls.PartitionCalls;
 import io.ringfence.internal.node.partition.NodePartitions;
+import io.ringfence.internal.replica.group.FeedCommands;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.internal.effects.Envelope;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/outboxes} of a group with partitions. */
@@ -60,6 +65,47 @@ record PartitionOutboxes(HttpSettings settings, EachPartition each)
     @Override
     public CompletionStage<Response> acceptAll(Request request) {
         return all(request, OutboxChange.ACCEPT_ALL);
+    }
+
+    @Override
+    public CompletionStage<Response> change(Request request, FeedCall call) {
+        Deadline end = Deadline.after(Duration.ofMillis(call.withinMillis()));
+        Optional<Integer> chosen = each.chosen(request);
+        PartitionCalls calls = each.calls();
+        return call.check(calls)
+                .thenCompose(
+                        checked ->
+                                checked instanceof Outcome.Done<?>
+                                        ? each.send(chosen, p -> call.send(calls, p, end))
+                                                .thenApply(results -> changed(call, results))
+                                        : CompletableFuture.completedFuture(
+                                                Problem.of(checked).response()));
+    }
+
+    private static Response changed(FeedCall call, List<Result<FeedCommands.Result>> results) {
+        if (results.stream().allMatch(each -> each.outcome() instanceof Outcome.Rejected<?>)) {
+            return Problem.of(results.get(0).outcome()).response();
+        }
+        if (results.stream()
+                .noneMatch(
+                        each ->
+                                each.outcome()
+                                        .map(FeedCommands.Result::found)
+                                        .orElseGet(failed -> true))) {
+            return Problem.badRequest(
+                            "no partition keeps events for "
+                                    + call.name()
+                                    + ": see ringfence outbox list")
+                    .response();
+        }
+        return EachPartition.report(new JsonObject(), results, done -> fields(call, done));
+    }
+
+    private static JsonObject fields(FeedCall call, FeedCommands.Result done) {
+        JsonObject json = JsonObject.with("events", done.events());
+        if (call.action() != FeedCall.Action.REWIND) return json;
+        return json.and("keptSinceMillis", Optional.ofNullable(done.keptSinceMillis()))
+                .and("stopped", done.stopped());
     }
 
     private CompletionStage<Response> one(Request request, OperatorCall call) {

@@ -9,6 +9,7 @@ import io.ringfence.http.internal.message.Response;
 import io.ringfence.internal.replica.context.ExceptionText;
 import io.ringfence.internal.replica.context.UpgradeText;
 import io.ringfence.protocol.internal.effects.Envelope;
+import io.ringfence.protocol.internal.effects.Streams;
 
 /** Removes from a status what quotes users' data: keys of entities, and errors of their code. */
 final class Redaction {
@@ -26,6 +27,12 @@ final class Redaction {
         return new Response(status.status(), status.headers(), redacted.body(), status.stream());
     }
 
+    private static boolean isAdvice(ObjectNode outbox) {
+        return outbox.path("failures").asInt() == 0
+                && (!outbox.path("handled").asBoolean()
+                        || outbox.path("name").asText().startsWith(Streams.KEPT));
+    }
+
     private static JsonNode redacted(JsonNode json) {
         if (json instanceof ObjectNode object) {
             hideError(object);
@@ -39,10 +46,13 @@ final class Redaction {
                 ExceptionText.withoutMessages(UpgradeText.withoutKeys(json.asText())));
     }
 
-    /** The error of a stopped outbox, and that of held messages, is Ringfence's own text. */
+    /**
+     * The error of a stopped outbox, that of held messages, and advice are Ringfence's own text.
+     */
     private static void hideError(ObjectNode outbox) {
         if (!outbox.hasNonNull("lastError")
                 || outbox.hasNonNull("stopped")
+                || isAdvice(outbox)
                 || outbox.path("name").asText().equals(Envelope.HELD)) {
             return;
         }

@@ -24,6 +24,16 @@ final class DeliveryHealth {
         return table.failures() >= TABLE_FAILURES_MAX || cause(table).isPresent();
     }
 
+    /**
+     * Whether the outbox has held events of entities for a while, without a handler on that node.
+     */
+    static boolean isForgotten(OutboxStatus outbox) {
+        return !outbox.handled()
+                && outbox.failures() == 0
+                && outbox.lastError().isPresent()
+                && outbox.ageMillis() >= DELAYED_MILLIS;
+    }
+
     /** Only a node that leads has calls and failures. */
     static List<String> blockedOutboxes(List<ReplicaStatus> replicas) {
         return replicas.stream()
@@ -51,6 +61,7 @@ final class DeliveryHealth {
             case "gap" -> "its read model has a gap";
             case "foreign" -> "another group wrote its read model";
             case "restored" -> "its read model was written before the group was restored";
+            case "rewound" -> "it was rewound, and its read model has to be emptied";
             case "lost" -> "its sender or its receiver has lost entries";
             default -> kind;
         };

@@ -2,18 +2,23 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.internal.replica.group.FeedCommands;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.internal.effects.Envelope;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** What is wrong in the partitions of a group: one sentence for each problem, wherever it is. */
 final class PartitionsHealth {
 
     private static final int NAMES_MAX = 8;
+    private static final double MIB = 1 << 20;
 
     private record Problem(String what, String remedy) {}
 
@@ -33,7 +38,29 @@ final class PartitionsHealth {
             each.replicas().forEach(replica -> check(replica, each.name()));
             each.outboxes().forEach(outbox -> check(outbox, each.name()));
         }
+        checkForgotten(partitions);
         table.forEach(replica -> check(replica, "the placement table"));
+    }
+
+    /** During a rolling release, some nodes lack the handler of a new consumer. */
+    private void checkForgotten(List<PartitionStatus> partitions) {
+        Set<String> handled = new HashSet<>();
+        partitions.stream()
+                .flatMap(each -> each.replicas().stream())
+                .flatMap(each -> each.effects().stream())
+                .flatMap(each -> each.outboxes().stream())
+                .filter(OutboxStatus::handled)
+                .forEach(each -> handled.add(each.name()));
+        for (PartitionStatus partition : partitions) {
+            for (OutboxStatus each : partition.outboxes()) {
+                if (handled.contains(each.name()) || !DeliveryHealth.isForgotten(each)) continue;
+                add(
+                        "No node handles " + each.name() + ", whose events stay on disk",
+                        String.format(
+                                Locale.ROOT, "%s (%.1f MiB)", partition.name(), each.bytes() / MIB),
+                        "deploy its handler, or run ringfence outbox remove " + each.name());
+            }
+        }
     }
 
     private void check(ReplicaStatus replica, String place) {
@@ -82,6 +109,11 @@ final class PartitionsHealth {
                     "see ringfence outbox list" + firstHeld);
         } else if (outbox.stopped().isPresent() && messages) {
             add("Sent messages have a gap", place, "accept it with ringfence outbox accept --all");
+        } else if (outbox.stopped().equals(Optional.of(FeedCommands.REWOUND))) {
+            add(
+                    "The consumer " + name + " was rewound",
+                    place,
+                    "empty its read model, and run ringfence outbox accept " + name);
         } else if (outbox.stopped().isPresent()) {
             add(
                     "The outbox " + name + " has stopped",

@@ -160,7 +160,7 @@ public record PartitionsStatus(
         Map<String, Map<String, Long>> outboxes = new TreeMap<>();
         for (PartitionStatus partition : partitions) {
             for (OutboxStatus each : partition.outboxes()) {
-                if (each.table().isPresent()) continue;
+                if (each.table().isPresent() || each.isRetention()) continue;
                 Map<String, Long> sums =
                         outboxes.computeIfAbsent(each.name(), any -> new TreeMap<>());
                 sums.merge("events", each.events(), Long::sum);

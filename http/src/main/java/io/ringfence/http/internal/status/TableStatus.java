@@ -18,6 +18,8 @@ import java.util.TreeMap;
  * @param partitions how many there are. The others have no leader that reports the table
  */
 record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
+    private static final double MIB = 1 << 20;
+
     /** The tables that any leader has, by name. */
     static List<TableStatus> of(List<PartitionStatus> partitions) {
         Map<String, List<OutboxStatus>> byName = new TreeMap<>();
@@ -39,6 +41,7 @@ record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
         return JsonObject.with("name", name)
                 .and("lagEntries", lagEntries())
                 .and("lagMillis", lagMillis())
+                .and("lagBytes", lagBytes())
                 .and("refilled", refilled())
                 .and("refusedRows", refusedRows())
                 .and("summary", summary());
@@ -63,6 +66,11 @@ record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
         return parts.stream().mapToLong(OutboxStatus::ageMillis).max().orElse(0);
     }
 
+    /** What the decisions that wait for its history take on disk. */
+    private long lagBytes() {
+        return parts.stream().mapToLong(OutboxStatus::bytes).sum();
+    }
+
     Optional<Long> refilled() {
         return parts.stream().flatMap(each -> each.refilled().stream()).reduce(Long::sum);
     }
@@ -79,6 +87,8 @@ record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
         long unknown = partitions - parts.size() + vague - stopped - refilling;
         long failing = parts.stream().filter(each -> each.failures() > 0).count() - stopped;
         List<String> facts = new ArrayList<>();
+        long unhandled = parts.stream().filter(each -> !each.handled()).count();
+        if (unhandled > 0) facts.add("not written" + in(unhandled));
         if (stopped > 0) facts.add("stopped" + in(stopped));
         if (failing > 0) facts.add("failing" + in(failing));
         if (unknown > 0) facts.add("position unknown" + in(unknown));
@@ -105,6 +115,9 @@ record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
                             entries,
                             entries == 1 ? "entry" : "entries",
                             lagMillis() / 1e3));
+        }
+        if (lagBytes() >= MIB && !facts.isEmpty()) {
+            facts.add(String.format(Locale.ROOT, "%.1f MiB wait on disk", lagBytes() / MIB));
         }
         return facts.isEmpty() ? "up to date" : String.join("; ", facts);
     }

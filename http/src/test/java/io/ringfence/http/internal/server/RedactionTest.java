@@ -19,6 +19,10 @@ class RedactionTest {
     }
 
     private static Object outbox(String name, String error) {
+        return outbox(name, true, 3, error);
+    }
+
+    private static Object outbox(String name, boolean handled, int failures, String error) {
         return StatusJson.outboxes(
                 List.of(
                         new OutboxStatus(
@@ -27,8 +31,8 @@ class RedactionTest {
                                 1,
                                 Optional.empty(),
                                 1,
-                                true,
-                                3,
+                                handled,
+                                failures,
                                 Optional.of(error),
                                 Optional.empty(),
                                 Optional.empty(),
@@ -43,6 +47,14 @@ class RedactionTest {
         assertThat(redacted(Map.of("outboxes", outbox("mails", "no mailbox ann@example.org"))))
                 .contains("mails", "attempt 3 failed", "ringfence.inspector = on")
                 .doesNotContain("ann@");
+    }
+
+    @Test
+    void adviceStays() {
+        assertThat(redacted(outbox("audit", false, 0, "run remove"))).contains("run remove");
+        assertThat(redacted(outbox("kept.cart", true, 0, "run shorten"))).contains("run shorten");
+        assertThat(redacted(outbox("table.carts", true, 0, "ann is refused")))
+                .doesNotContain("ann ");
     }
 
     @Test

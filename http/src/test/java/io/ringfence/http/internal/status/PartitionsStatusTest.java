@@ -106,6 +106,36 @@ class PartitionsStatusTest {
                 .startsWith("The outbox mails fails in g-1:");
     }
 
+    private static OutboxStatus waiting(String name, boolean handled) {
+        Optional<String> advice = handled ? Optional.empty() : Optional.of("advice");
+        return new OutboxStatus(
+                name,
+                9,
+                3 << 20,
+                Optional.empty(),
+                10_000,
+                handled,
+                0,
+                advice,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                0);
+    }
+
+    @Test
+    void aConsumerIsForgottenIfNoNodeHandlesItAndALagOrARetentionIsNoProblem() {
+        ReplicaStatus without = with(waiting("audit", false), waiting("kept.cart", true));
+        assertThat(problems(partition(0, without), partition(1, with(waiting("audit", true)))))
+                .isEmpty();
+        assertThat(problems(partition(0, without)))
+                .containsExactly(
+                        "No node handles audit, whose events stay on disk in g-0 (3.0 MiB): deploy"
+                                + " its handler, or run ringfence outbox remove audit");
+    }
+
     @Test
     void heldMessagesAreOneProblemThatDegradesTheGroupAtOnce() {
         ReplicaStatus holding = with(failing("messages.held", 0, Optional.empty()));

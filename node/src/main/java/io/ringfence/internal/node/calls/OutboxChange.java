@@ -5,6 +5,7 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.node.calls.OperatorCall.Action;
+import io.ringfence.internal.replica.group.FeedCommands;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import java.util.List;
@@ -55,7 +56,12 @@ public record OutboxChange(Action action, Optional<String> outbox) {
         Map<String, Long> work = new TreeMap<>();
         for (OutboxStatus each : outboxes) {
             if (!outbox.orElse(each.name()).equals(each.name())) continue;
-            long stops = each.stopped().isPresent() ? 1 : 0;
+            // The read model of a rewound consumer has to be emptied first, so it needs its name.
+            boolean resumes =
+                    each.stopped()
+                            .filter(why -> outbox.isPresent() || !why.equals(FeedCommands.REWOUND))
+                            .isPresent();
+            long stops = resumes ? 1 : 0;
             work.put(each.name(), action == Action.ACCEPT ? stops : each.deadLetters());
         }
         return work;

@@ -55,6 +55,8 @@ public final class PartitionCalls {
     private static final Map<Class<? extends Parameters<?>>, String> OPERATIONS =
             Map.ofEntries(
                     Map.entry(OperatorCall.class, "operate"),
+                    Map.entry(FeedCall.class, "feed"),
+                    Map.entry(FeedUse.class, "feed-use"),
                     Map.entry(PartitionsInspector.Request.class, "inspect"),
                     Map.entry(Freezing.class, "freeze"),
                     Map.entry(PurgeCheck.class, "check-purge"),

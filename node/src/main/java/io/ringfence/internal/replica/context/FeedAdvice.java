@@ -4,7 +4,6 @@ import io.ringfence.protocol.internal.effects.FeedConsumer;
 import io.ringfence.protocol.internal.effects.Streams;
 import io.ringfence.protocol.internal.effects.Subscription;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -18,26 +17,21 @@ final class FeedAdvice {
             FeedConsumer consumer,
             FeedBacklog backlog,
             boolean handled,
-            List<Subscription> declared) {
+            Optional<Subscription> declared) {
         if (consumer.retentionMillis() > 0) return shorter(name, consumer, declared);
         if (handled) return Optional.empty();
         return Optional.of(
                 String.format(
                         Locale.ROOT,
-                        "They take %.1f MiB of disk. If no release needs them, run ringfence outbox"
+                        "They take %,d KiB of disk. If no release needs them, run ringfence outbox"
                                 + " remove %s",
-                        backlog.bytes() / (double) (1 << 20),
+                        (backlog.bytes() + 1023) >> 10,
                         name));
     }
 
     private static Optional<String> shorter(
-            String name, FeedConsumer kept, List<Subscription> declared) {
-        long wantedMillis =
-                declared.stream()
-                        .filter(each -> each.consumer().equals(name))
-                        .mapToLong(Subscription::retentionMillis)
-                        .max()
-                        .orElse(0);
+            String name, FeedConsumer kept, Optional<Subscription> declared) {
+        long wantedMillis = declared.map(Subscription::retentionMillis).orElse(0L);
         if (wantedMillis >= kept.retentionMillis()) return Optional.empty();
         return Optional.of(
                 ("the group keeps these events %s, but this release %s. To confirm that, run"

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -55,6 +56,7 @@ public final class GroupEffects {
     private final LongSupplier wallMillis;
     private final Supplier<EffectsLimits> limits;
     private final Set<String> handled = ConcurrentHashMap.newKeySet();
+    private final Set<String> readModels = ConcurrentHashMap.newKeySet();
     private final Map<String, Supplier<TableLag>> tables = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Map<Object, Call> calls = new ConcurrentHashMap<>();
@@ -124,6 +126,10 @@ public final class GroupEffects {
         return declared;
     }
 
+    public Optional<Subscription> declaration(String consumer) {
+        return declared.stream().filter(each -> each.consumer().equals(consumer)).findFirst();
+    }
+
     /** What the timers take in the one of those partitions that has the most. */
     public long timerBytesOfPartitions() {
         long most = 0;
@@ -168,6 +174,22 @@ public final class GroupEffects {
         return backlogs.of(applied.feed(), consumer);
     }
 
+    /** What each consumer holds in those partitions of a group, by its description. */
+    public static Map<String, Long> backlogBytes(
+            String group, Collection<GroupEffects> partitions) {
+        Map<String, Long> bytes = new TreeMap<>();
+        for (GroupEffects each : partitions) {
+            for (String name : each.applied.feed().consumers().keySet()) {
+                String what = name.startsWith(Streams.KEPT) ? "the retention " : "the backlog of ";
+                bytes.merge(
+                        what + name + " in the group " + group,
+                        each.backlog(name).bytes(),
+                        Long::sum);
+            }
+        }
+        return bytes;
+    }
+
     /** The timers that are part of the applied state. Called by the replica's thread. */
     public void stored(long count, TimerWindow first) {
         if (count == 0 && storedTimers == 0) return;
@@ -186,6 +208,19 @@ public final class GroupEffects {
         metrics.registerHandled(outbox);
     }
 
+    public boolean hasHandler(String outbox) {
+        return handled.contains(outbox);
+    }
+
+    /** Notes that the outbox's handler writes to a database that has its position. */
+    public void addReadModel(String outbox) {
+        readModels.add(outbox);
+    }
+
+    public boolean isReadModel(String outbox) {
+        return readModels.contains(outbox);
+    }
+
     /** Like {@link #addHandler}, for a name that starts with {@link #TABLE}. */
     public void addTable(String name, Supplier<TableLag> lag) {
         tables.put(name, lag);
@@ -196,6 +231,7 @@ public final class GroupEffects {
     public synchronized void removeHandler(String outbox) {
         declared = declared.stream().filter(each -> !each.consumer().equals(outbox)).toList();
         handled.remove(outbox);
+        readModels.remove(outbox);
         tables.remove(outbox);
     }
 
@@ -380,7 +416,12 @@ public final class GroupEffects {
                         .consumer(outbox)
                         .flatMap(
                                 consumer ->
-                                        FeedAdvice.of(outbox, consumer, backlog, served, declared))
+                                        FeedAdvice.of(
+                                                outbox,
+                                                consumer,
+                                                backlog,
+                                                served,
+                                                declaration(outbox)))
                         .or(() -> failure.map(Failure::error));
         boolean holds = outbox.equals(Envelope.HELD) && queue.size() > 0;
         return new OutboxStatus(
@@ -403,11 +444,15 @@ public final class GroupEffects {
     private OutboxStatus status(String table, TableLag known) {
         Optional<Failure> failure = Optional.ofNullable(failures.get(table));
         Optional<String> stopped = failure.flatMap(Failure::stopped);
-        TableLag lag = stopped.isPresent() ? TableLag.unknown(known.sinceMillis()) : known;
+        FeedBacklog backlog = backlog(table);
+        TableLag lag =
+                stopped.isPresent()
+                        ? TableLag.unknown(known.sinceMillis()).within(backlog, false)
+                        : known;
         return new OutboxStatus(
                 table,
                 lag.entries(),
-                backlog(table).bytes(),
+                backlog.bytes(),
                 lag.oldest(),
                 since(lag.sinceMillis()),
                 true,

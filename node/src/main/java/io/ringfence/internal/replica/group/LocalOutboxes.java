@@ -22,6 +22,7 @@ import io.ringfence.internal.replica.feed.FeedBacklogs;
 import io.ringfence.internal.replica.feed.FeedExpiry;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.outbox.internal.SqlTarget;
 import io.ringfence.persistence.internal.codec.EffectsCodec;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Members;
@@ -30,6 +31,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Streams;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -76,6 +78,10 @@ final class LocalOutboxes<C, R> {
                 EventSourcedMachine.require(shared.group(), machine, definition);
         GroupEffects effects = shared.effects();
         effects.addHandler(outbox.name());
+        if (outbox instanceof Outbox.Batches<?, ?> batches
+                && batches.handler() instanceof SqlTarget<?>) {
+            effects.addReadModel(outbox.name());
+        }
         EntityOutboxes.subscription(outbox).ifPresent(effects::declare);
         Registration running =
                 LeaderTaskRunner.start(
@@ -129,8 +135,13 @@ final class LocalOutboxes<C, R> {
 
     CompletionStage<Outcome<EntryId>> skip(
             GroupHandle<?, ?> group, String outbox, EventId upTo, Duration within) {
-        if (outbox.startsWith(GroupEffects.TABLE)) {
-            return rejected("a table holds no events, so there is nothing to skip");
+        if (outbox.startsWith(Streams.KEPT)) {
+            return rejected("kept events are not skipped: shorten the retention of their kind");
+        }
+        if (outbox.startsWith(GroupEffects.TABLE)
+                && shared.effects().pending().feed().consumer(outbox).isEmpty()) {
+            return rejected(
+                    "a table without a history holds no events, so there is nothing to skip");
         }
         Deadline end = Deadline.after(within);
         Payload request = EffectsCodec.encode(new Acknowledgement(outbox, upTo), Optional.empty());

@@ -170,7 +170,10 @@ record EntityListings(
                         .filter(at -> isOf(id, at))
                         .iterator();
         ObjectNode result =
-                page.of(rest, at -> json.of(log.range(at, at).get(0), log.format(at)), n -> n);
+                page.of(
+                        rest,
+                        at -> json.of(log.range(at, at).get(0), log.format(at), pending.feed()),
+                        n -> n);
         return rest.hasNext() ? result.put("next", rest.next().value()) : result;
     }
 

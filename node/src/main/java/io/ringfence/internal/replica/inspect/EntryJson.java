@@ -18,10 +18,14 @@ import io.ringfence.protocol.internal.effects.DeadLetter;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.effects.EventId;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedChange;
+import io.ringfence.protocol.internal.effects.FeedStream;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.Sent;
+import io.ringfence.protocol.internal.effects.Streams;
 import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
@@ -43,8 +47,8 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
         this(machine, EntityMachine.in(machine).map(EntityJson::new));
     }
 
-    /** {@code format} is the active data format. */
-    Page.Item of(Entry entry, int format) {
+    /** {@code format} is the active data format, and {@code feed} names the streams. */
+    Page.Item of(Entry entry, int format, Feed feed) {
         ObjectNode json =
                 JSON.objectNode()
                         .put("id", entry.id().toString())
@@ -77,6 +81,7 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
             c.refusal().ifPresent(why -> json.put("rejection", why));
             addEvents(json.putArray("events"), c.events(), format, values);
             addEffects(json, entities.map(all -> all.effects(c)).orElse(c.effects()));
+            addFeed(json, c.feed(), feed);
             c.effects().acknowledged().ifPresent(a -> addSender(json, a));
             for (Sent each : c.effects().sent()) {
                 if (values.isFull()) break;
@@ -154,6 +159,27 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
         return entities.isEmpty() ? key : EntityIds.nameOf(key);
     }
 
+    private static void addFeed(ObjectNode json, FeedChange change, Feed feed) {
+        change.subscribed().forEach(each -> json.withArray("subscribed").add(each.consumer()));
+        for (FeedStream stream : feed.streams()) {
+            if (change.appended().stream().anyMatch(each -> each.stream() == stream.number())) {
+                Streams.outboxOf(stream.name())
+                        .ifPresent(name -> json.withArray("published").add(name));
+            }
+        }
+    }
+
+    /** The ids of erased entities may be personal data, so only their number appears. */
+    private static void addDetail(ObjectNode json, Acknowledgement a) {
+        switch (a.kind()) {
+            case DEAD -> json.put("error", a.cause().error());
+            case TAKE -> json.put("events", a.detail().events().size());
+            case ERASE -> json.put("entities", a.detail().entities().size()).remove("outbox");
+            case REMOVE -> json.remove("event");
+            default -> {}
+        }
+    }
+
     private static void addSender(ObjectNode json, Acknowledgement position) {
         Envelope.senderOf(position.outbox())
                 .ifPresent(
@@ -193,9 +219,7 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
                                                             .replace('_', '-'));
                             boolean whole = a.upTo().equals(EventId.endOf(a.upTo().entry()));
                             what.put("event", (whole ? a.upTo().entry() : a.upTo()).toString());
-                            if (a.kind() == Acknowledgement.Kind.DEAD) {
-                                what.put("error", a.cause().error());
-                            }
+                            addDetail(what, a);
                         });
     }
 

@@ -5,13 +5,17 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.context.PublishedState;
+import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.internal.effects.DeadLetter;
+import io.ringfence.protocol.internal.effects.Feed;
+import io.ringfence.protocol.internal.effects.FeedConsumer;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.log.Log;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -36,6 +40,9 @@ public final class Inspector {
             "the inspector is off, because it shows users' data: set ringfence.inspector = on";
 
     private static final int WAITING_MAX = 8;
+
+    /** How long a replica may take to write the entries that it has applied. */
+    private static final Duration WRITTEN = Duration.ofSeconds(1);
 
     /** The partitions of a group share the permits of one inspection. */
     private static final int PERMITS = 64;
@@ -116,13 +123,14 @@ public final class Inspector {
         long oldest = log.base().index().next().value();
         long newest = view.applied().index().min(log.lastId().index()).value();
         long first = Math.min(newest, page.from().orElse(newest));
+        Feed feed = shared.effects().pending().feed();
         Iterator<Index> indexes =
                 LongStream.iterate(first, i -> i >= oldest, i -> i - 1)
                         .mapToObj(Index::of)
                         .iterator();
         return page.of(
                         indexes,
-                        at -> json.of(log.range(at, at).get(0), log.format(at)),
+                        at -> json.of(log.range(at, at).get(0), log.format(at), feed),
                         scanned -> first - scanned)
                 .put("total", Math.max(0, newest - oldest + 1));
     }
@@ -189,8 +197,24 @@ public final class Inspector {
 
     /** The events that wait in an outbox, the oldest first. */
     private ObjectNode outbox(String name, Page page) {
+        if (pending().feed().consumer(name).isPresent()) {
+            FeedReader reader = feedReader();
+            FeedConsumer consumer = reader.feed().consumer(name).orElseThrow(Inspector::recovering);
+            long total =
+                    reader.effects().outbox(name).size() + shared.effects().backlog(name).records();
+            return new FeedListing(json, reader, name, consumer).page(page).put("total", total);
+        }
         Collection<OutboxEvent> events = pending().outbox(name).events();
         return page.of(events.stream(), event -> json.of(name, event)).put("total", events.size());
+    }
+
+    private FeedReader feedReader() {
+        try {
+            return FeedReader.await(shared, Index.ZERO, WRITTEN).orElseThrow(Inspector::recovering);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the inspection was interrupted", e);
+        }
     }
 
     private ObjectNode deadLetters(String name, Page page) {

@@ -8,9 +8,13 @@ import io.ringfence.protocol.internal.message.HeapLevel;
 import io.ringfence.protocol.internal.message.HeapReading;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +44,7 @@ public final class NodeDisk implements Extension {
     private final Executor blocking;
     private final Optional<ServerUpkeep> server;
     private final DiskMeasure measure = new DiskMeasure();
+    private final List<Supplier<Map<String, Long>>> backlogs = new CopyOnWriteArrayList<>();
     private final long originNanos = System.nanoTime();
 
     private volatile Reading reading =
@@ -104,6 +109,11 @@ public final class NodeDisk implements Extension {
                 });
     }
 
+    /** Takes a live view of the bytes that consumers and retentions hold, by their descriptions. */
+    public void addBacklogs(Supplier<Map<String, Long>> bytes) {
+        backlogs.add(bytes);
+    }
+
     /** Whether a snapshot may write that many bytes more. A small one leaves less. Blocks. */
     public boolean hasRoomFor(long bytes) {
         return freeBytes() - reservedBytes() - Math.min(DELETES_BYTES, 8 * bytes) >= bytes;
@@ -139,13 +149,30 @@ public final class NodeDisk implements Extension {
         Path directory = server.map(ServerUpkeep::directory).or(() -> entities).orElseThrow();
         var disk =
                 new HeapReading.Disk(
-                        directory.toString(), freeBytes, room.neededBytes() + reservedBytes);
+                        directory.toString(),
+                        freeBytes,
+                        room.neededBytes() + reservedBytes,
+                        room.level() == HeapLevel.ROOM ? "" : largestBacklog());
         reading = new Reading(room, disk);
         server.ifPresent(own -> own.onMeasured(room, freeBytes - reservedBytes, nowMillis()));
         boolean again =
                 room.level() != HeapLevel.ROOM && nowMillis() - warnedAtMillis >= REPEAT_MILLIS;
         boolean staysFull = before.isAtLeast(HeapLevel.FULL) && isFull();
         if ((room.level() != before && !staysFull) || again) log(room.level(), disk.describe());
+    }
+
+    private String largestBacklog() {
+        return backlogs.stream()
+                .flatMap(each -> each.get().entrySet().stream())
+                .max(Map.Entry.comparingByValue())
+                .filter(each -> each.getValue() >= 1 << 20)
+                .map(
+                        each ->
+                                each.getKey()
+                                        + " takes "
+                                        + (each.getValue() >> 20)
+                                        + " MiB (see ringfence outbox list)")
+                .orElse("");
     }
 
     private void log(HeapLevel level, String figures) {

@@ -173,7 +173,8 @@ final class ResponseCodec {
                                 record.getDiskBuilder()
                                         .setDirectory(disk.directory())
                                         .setFreeBytes(disk.freeBytes())
-                                        .setNeededBytes(disk.neededBytes()));
+                                        .setNeededBytes(disk.neededBytes())
+                                        .setLargest(disk.largest()));
         return record.build();
     }
 
@@ -419,7 +420,8 @@ final class ResponseCodec {
             return new HeapReading.Disk(
                     p.getDirectory(),
                     size(p.hasFreeBytes(), p.getFreeBytes(), "free disk space"),
-                    size(p.hasNeededBytes(), p.getNeededBytes(), "needed disk space"));
+                    size(p.hasNeededBytes(), p.getNeededBytes(), "needed disk space"),
+                    p.getLargest());
         }
 
         Response snapshotProgress(Proto.SnapshotProgress p) {

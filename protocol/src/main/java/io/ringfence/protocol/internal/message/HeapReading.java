@@ -22,8 +22,16 @@ public record HeapReading(
     /** Stands for a node that has room, and for one of an earlier build: neither sends figures. */
     public static final HeapReading ROOM = new HeapReading(HeapLevel.ROOM, 0, 0, 0);
 
-    /** A disk that is full while less than {@code neededBytes} are free. */
-    public record Disk(String directory, long freeBytes, long neededBytes) {
+    /**
+     * A disk that is full while less than {@code neededBytes} are free.
+     *
+     * @param largest names the largest backlog or retention, with its size; empty without one
+     */
+    public record Disk(String directory, long freeBytes, long neededBytes, String largest) {
+        public Disk(String directory, long freeBytes, long neededBytes) {
+            this(directory, freeBytes, neededBytes, "");
+        }
+
         public String describe() {
             return "the disk of "
                     + directory
@@ -31,7 +39,8 @@ public record HeapReading(
                     + (freeBytes >> 20)
                     + " MiB free, and snapshots and the database need "
                     + (neededBytes >> 20)
-                    + " MiB";
+                    + " MiB"
+                    + (largest.isEmpty() ? "" : "; " + largest);
         }
     }
 
