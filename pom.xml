@@ -499,6 +499,12 @@
                                                 <include>com.typesafe.akka:akka-parsing*:[${akka-http.version}]</include>
                                             </includes>
                                         </bannedDependencies>
+                                        <bannedDependencies>
+                                            <message>No module may depend on Kafka. Put such code into examples/kafka.</message>
+                                            <excludes>
+                                                <exclude>org.apache.kafka</exclude>
+                                            </excludes>
+                                        </bannedDependencies>
                                     </rules>
                                 </configuration>
                             </execution>

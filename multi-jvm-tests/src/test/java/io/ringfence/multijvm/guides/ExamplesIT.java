@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples build as projects of their own, and their unit tests pass. */
+/** The examples build as projects of their own, and their tests pass. */
 class ExamplesIT {
     @TempDir Path root;
 
@@ -22,6 +22,13 @@ class ExamplesIT {
     @Tag("release")
     void theSeatsBuildAndTheirTestsPass() throws IOException {
         assertPasses("seats", 5);
+    }
+
+    /** Fetches Kafka, and starts a broker. */
+    @Test
+    @Tag("release")
+    void theCartsFeedARealKafkaBroker() throws IOException {
+        assertPasses("kafka", 2);
     }
 
     private void assertPasses(String example, int tests) throws IOException {
