@@ -11,6 +11,11 @@
     <artifactId>ringfence-benchmarks-sharding</artifactId>
     <name>Ringfence: benchmarks: Cluster Sharding</name>
 
+    <properties>
+        <!-- The last one on Maven Central. -->
+        <akka-projection.version>1.4.0</akka-projection.version>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.ringfence</groupId>
@@ -31,6 +36,16 @@
             <groupId>com.typesafe.akka</groupId>
             <artifactId>akka-serialization-jackson_2.13</artifactId>
             <version>${akka.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>com.lightbend.akka</groupId>
+            <artifactId>akka-projection-eventsourced_2.13</artifactId>
+            <version>${akka-projection.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>com.lightbend.akka</groupId>
+            <artifactId>akka-projection-jdbc_2.13</artifactId>
+            <version>${akka-projection.version}</version>
         </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -64,6 +65,7 @@ final class EntityLoad implements Host.Requests {
 
     private final Semaphore window = new Semaphore(OUTSTANDING);
     private volatile Outcome<?> failure;
+    private IntFunction<CompletionStage<? extends Outcome<?>>> writes;
     private Thread writer;
     private volatile boolean writing;
 
@@ -74,6 +76,12 @@ final class EntityLoad implements Host.Requests {
         this.partitions = host.partitioned(group);
         this.values = host.entities(Value.class);
         this.alarms = host.entities(Alarm.class);
+        this.writes = key -> values.submit(new EventMap.Put("k" + key, nextValue()), TIMEOUT);
+    }
+
+    /** Replaces the write to the key with a given number. */
+    void writeWith(IntFunction<CompletionStage<? extends Outcome<?>>> write) {
+        writes = write;
     }
 
     @Override
@@ -300,7 +308,7 @@ final class EntityLoad implements Host.Requests {
     }
 
     private void write(int key) {
-        submit(() -> values.submit(new EventMap.Put("k" + key, nextValue()), TIMEOUT));
+        submit(() -> writes.apply(key));
     }
 
     private void wind(int key, long dueMillis) {
@@ -314,7 +322,7 @@ final class EntityLoad implements Host.Requests {
         return RingfenceEventsPeer.text(VALUES.next());
     }
 
-    private <R> void submit(Supplier<CompletionStage<Outcome<R>>> write) {
+    private void submit(Supplier<CompletionStage<? extends Outcome<?>>> write) {
         window.acquireUninterruptibly();
         long startNanos = System.nanoTime();
         write.get().thenAccept(outcome -> note(outcome, startNanos));

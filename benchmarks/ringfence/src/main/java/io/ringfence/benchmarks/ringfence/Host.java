@@ -35,6 +35,8 @@ public final class Host {
     enum Application {
         /** {@link Value}s and {@link Alarm}s in partitions. */
         ENTITIES,
+        /** Also the {@link Texts}, with their consumers, in one partition. */
+        CONSUMERS,
         /** One {@link MapLoad.KeyedMap} in partitions. */
         PARTITIONS,
         /** An {@link EventMap} in each group. */
@@ -55,6 +57,8 @@ public final class Host {
         int count = Integer.parseInt(arguments[5]);
         if (application == Application.ENTITIES) {
             serveEntities(Value.group(new Value(), new Alarm()).withPartitions(count), arguments);
+        } else if (application == Application.CONSUMERS) {
+            ConsumerLoad.serve(arguments);
         } else if (application == Application.PARTITIONS) {
             var map = Group.of("map", new MapLoad.KeyedMap()).withPartitions(count);
             serveMaps(List.of(map.withVoters(voters)), arguments);
@@ -103,7 +107,7 @@ public final class Host {
         }
     }
 
-    private static void serve(ReplicaHost<?, ?> host, Group<?, ?, ?> group, Requests load)
+    static void serve(ReplicaHost<?, ?> host, Group<?, ?, ?> group, Requests load)
             throws IOException, InterruptedException {
         serve(
                 words ->

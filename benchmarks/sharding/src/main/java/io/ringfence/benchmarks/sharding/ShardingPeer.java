@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Nodes that share one PostgreSQL, which is not replicated, and a client in their cluster. */
 public class ShardingPeer implements Peer {
-    private static final String DATABASE = "akka-persistence-jdbc.shared-databases.shared.db.";
+    static final String DATABASE = "akka-persistence-jdbc.shared-databases.shared.db.";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private Database database;
