@@ -6,14 +6,18 @@ import io.ringfence.Group;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
+import io.ringfence.api.Effects;
 import io.ringfence.api.Outcome;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.outbox.Published;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +31,12 @@ public final class CounterEntities {
 
     /** Of all counters together, so that they fill several segments. */
     public static final int PADDING_BYTES = 16_000_000;
+
+    /** The counters below this number publish the event that sets their timer. */
+    public static final int PUBLISHING = 1_000;
+
+    /** Only a node with this property has a handler, which prints the number of each counter. */
+    public static final String DELIVERS = "counters.delivers";
 
     private static final int COUNT = Integer.getInteger("counters.count", 1);
     private static final String PADDING = "x".repeat(PADDING_BYTES / COUNT);
@@ -61,9 +71,10 @@ public final class CounterEntities {
         public Decision<Added, Long> decide(State state, Context context, Add command) {
             Added added = new Added(command.key(), command.amount(), 0);
             Long total = state.total() + command.amount();
-            return command.setsTimer()
-                    ? Decision.schedule("due", context.time().plus(DELAY)).persist(added, total)
-                    : Decision.persist(added, total);
+            if (!command.setsTimer()) return Decision.persist(added, total);
+            Effects due = Decision.schedule("due", context.time().plus(DELAY));
+            boolean publishes = command.key().compareTo(CounterEntities.key(PUBLISHING)) < 0;
+            return (publishes ? due.publish("timed") : due).persist(added, total);
         }
 
         @Override
@@ -90,12 +101,23 @@ public final class CounterEntities {
     /** The database of the arguments, if they have one, is the node's external one. */
     public static void main(String[] arguments) throws InterruptedException, IOException {
         SampleNode node = SampleNode.of(arguments);
+        var group = node.placed(Group.of("counters", new Counter()));
         ReplicaSetup<?, ?> setup =
-                node.setup(node.placed(Group.of("counters", new Counter())))
+                node.setup(group)
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
         if (node.database().isPresent()) setup = setup.withDatabase(node.database().get());
+        if (Boolean.getBoolean(DELIVERS)) {
+            setup =
+                    setup.withOutbox(
+                            group, EntityOutbox.each("timed", Added.class, CounterEntities::print));
+        }
         var host = setup.start();
         node.serve(host, new CounterEntities(host.entities(Counter.class))::respond);
+    }
+
+    private static Optional<Add> print(String key, Published<Added> next) {
+        System.out.println("delivered " + Integer.parseInt(key.substring(1)));
+        return Optional.empty();
     }
 
     /** The keys sort like their numbers. */

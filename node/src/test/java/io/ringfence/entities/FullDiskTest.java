@@ -5,23 +5,31 @@ import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Group;
+import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
 import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.replica.memory.NodeDisk;
+import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.message.HeapLevel;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,19 +60,17 @@ class FullDiskTest {
         elsewhere.close();
     }
 
-    private ReplicaHost<?, ?> start(Group<?, ?, ?> group, Path directory)
-            throws InterruptedException {
+    private ReplicaSetup<?, ?> setup(Group<?, ?, ?> group, Path directory) {
         Database login = server.database();
         return TestHosts.alone(group.withVoters("r1"), directory, TestSettings.REPLICA)
-                .withDatabase(new Database(login.jdbcUrl(), login.user(), login.password()))
-                .start();
+                .withDatabase(new Database(login.jdbcUrl(), login.user(), login.password()));
     }
 
     /** The deletes are too few and too small for a snapshot, and would fit into the log's tail. */
     @Test
     void deletesAloneGiveTheDiskBackAlsoBeforeItIsFull(@TempDir Path directory)
             throws InterruptedException {
-        try (var host = start(NOTES, directory)) {
+        try (var host = setup(NOTES, directory).start()) {
             var notes = host.entities(Notes.class);
             String text = Notes.text(200_000);
             List<String> ids = IntStream.range(0, 200).mapToObj(n -> "n" + n).toList();
@@ -81,15 +87,83 @@ class FullDiskTest {
         }
     }
 
+    /** The handler's commands add data too. The test follows the files, as a small disk would. */
+    @Test
+    void aBacklogGivesTheDiskBackByItself(@TempDir Path directory) throws InterruptedException {
+        AtomicBoolean down = new AtomicBoolean(true);
+        var consumer =
+                EntityOutbox.each(
+                        "slow",
+                        Notes.Written.class,
+                        (id, next) -> {
+                            if (down.get()) throw new IOException("the receiver is down");
+                            return id.equals("n")
+                                    ? Optional.of(new Notes.Write("seen" + next.sequence(), "x"))
+                                    : Optional.empty();
+                        });
+        try (var host = setup(NOTES, directory).withOutbox(NOTES, consumer.fromNow()).start()) {
+            var notes = host.entities(Notes.class);
+            NodeDisk disk = NodeDisk.of(host.system());
+            EntryId last = fillTheFeed(host, directory);
+
+            done(replica(host).skip("slow", last, TIMEOUT));
+            await(() -> assertThat(segmentBytes(directory)).as("on a roomy disk").isLessThan(MIB));
+
+            fillTheFeed(host, directory);
+            Runnable follow = () -> disk.assumeFreeBytes(54 * MIB - segmentBytes(directory));
+            follow.run();
+            await(
+                    () ->
+                            assertThat(
+                                            join(
+                                                    notes.submit(
+                                                            new Notes.Write(Notes.text(9), "x"),
+                                                            TIMEOUT)))
+                                    .asString()
+                                    .contains("r1 is full"));
+            assertThat(disk.level()).isEqualTo(HeapLevel.FULL);
+
+            down.set(false);
+            await(
+                    () -> {
+                        follow.run();
+                        assertThat(disk.level()).isEqualTo(HeapLevel.WARNING);
+                    });
+            await(() -> done(notes.submit(new Notes.Write("later", "x"), TIMEOUT)));
+        }
+    }
+
+    /** Returns the entry of the last event. */
+    private static EntryId fillTheFeed(ReplicaHost<?, ?> host, Path directory) {
+        Notes.Write write = new Notes.Write("n", Notes.text(200_000));
+        EntryId last = EntryId.ZERO;
+        for (int n = 0; n < 110; n++) {
+            last =
+                    ((Outcome.Done<String>) join(host.entities(Notes.class).submit(write, TIMEOUT)))
+                            .at();
+        }
+        done(replica(host).snapshot(TIMEOUT));
+        await(() -> assertThat(segmentBytes(directory)).isBetween(21 * MIB, 26 * MIB));
+        return last;
+    }
+
+    private static GroupHandle<?, ?> replica(ReplicaHost<?, ?> host) {
+        return Internals.of(host.partitioned(NOTES))
+                .current()
+                .orElseThrow()
+                .replica(0)
+                .orElseThrow();
+    }
+
     private static long segmentBytes(Path directory) {
         File[] files = directory.resolve("entities/notes-0").toFile().listFiles();
-        return Stream.of(files).mapToLong(File::length).sum();
+        return Stream.ofNullable(files).flatMap(Stream::of).mapToLong(File::length).sum();
     }
 
     @Test
     void aNodeWarnsAndThenRejectsNewEntitiesButNotDeletes(@TempDir Path directory)
             throws InterruptedException {
-        try (var host = start(Shop.group(), directory)) {
+        try (var host = setup(Shop.group(), directory).start()) {
             var orders = host.entities(Order.class);
             var stock = host.entities(Shop.Stock.class);
             var update = new Shop.Stock.Add("tea", 1);

@@ -4,6 +4,7 @@ import io.ringfence.Group;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.entity.Entity;
+import java.time.Duration;
 
 /** Two kinds of entity for tests: an order takes its items from a stock. */
 @SuppressWarnings("SameNameButDifferent") // each kind nests its own types
@@ -12,6 +13,11 @@ public final class Shop {
 
     public static Group<?, ?, ?> group() {
         return Group.of("shop", new Stock(), new Order());
+    }
+
+    /** The stock keeps its events for a day. */
+    public static Group<?, ?, ?> keeping() {
+        return Group.of("shop", new Stock(Duration.ofDays(1)), new Order());
     }
 
     /** The number of items of one article. A negative {@link Take} throws. */
@@ -25,6 +31,21 @@ public final class Shop {
         public record Take(String article, long items, String order) implements Command {}
 
         public record Counted(long items) {}
+
+        private final Duration retention;
+
+        public Stock() {
+            this(Duration.ZERO);
+        }
+
+        private Stock(Duration retention) {
+            this.retention = retention;
+        }
+
+        @Override
+        public Duration retention() {
+            return retention;
+        }
 
         @Override
         public String name() {

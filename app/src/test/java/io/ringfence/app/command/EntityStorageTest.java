@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
 import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.internal.Internals;
@@ -20,6 +21,8 @@ import io.ringfence.internal.Contexts;
 import io.ringfence.internal.ReplicaFiles;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
+import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.log.Snapshot;
 import java.io.IOException;
@@ -29,11 +32,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,9 +56,10 @@ class EntityStorageTest {
     private ReplicaHost<?, ?> host;
     private Path data;
     private long items;
+    private List<EntityOutbox<Stock.Counted>> consumers = List.of();
+    private volatile boolean down = true;
 
-    @BeforeEach
-    void fill() throws InterruptedException {
+    private void fill() throws InterruptedException {
         hosts = new TestHosts(root, TestSettings.INSPECTED, List.of("r1"));
         data = root.resolve("r1");
         host = start("r1", data);
@@ -67,6 +73,7 @@ class EntityStorageTest {
 
     @Test
     void aSoleVoterSurvivesDamageToEitherCopy() throws Exception {
+        fill();
         aSnapshotFailsWithoutTheDirectory("cannot be written", "free space");
         aRestartKeepsTheFilesAndRepairsTheirCopies();
         aRestartWritesADeletedDirectoryFromTheCopies();
@@ -188,6 +195,21 @@ class EntityStorageTest {
 
     @Test
     void theSegmentsFollowARestoreARecoveryAMoveAndEmptying() throws Exception {
+        Set<Published<Stock.Counted>> live = Collections.synchronizedSet(new LinkedHashSet<>());
+        Set<Published<Stock.Counted>> delayed = Collections.synchronizedSet(new LinkedHashSet<>());
+        consumers =
+                List.of(
+                        EntityOutbox.batches("live", Stock.Counted.class, live::addAll).fromNow(),
+                        EntityOutbox.batches(
+                                        "delayed",
+                                        Stock.Counted.class,
+                                        batch -> {
+                                            if (down) throw new IOException("the receiver is down");
+                                            delayed.addAll(batch);
+                                        })
+                                .fromNow());
+        fill();
+        await(() -> assertThat(live).hasSize(ARTICLES));
         String backup = root.resolve("backup").toString();
         online("backup", backup);
         host.close();
@@ -202,6 +224,7 @@ class EntityStorageTest {
         host.close();
 
         offline(Exit.OK, "recover-group", "--group", "shop-0", "--yes");
+        offline(Exit.OK, "journal", "inspect", "--group=shop-0");
         host = start("r1", data);
         addToAll();
 
@@ -213,6 +236,15 @@ class EntityStorageTest {
                     .isEqualTo(items);
             await(() -> copyOf(root.resolve("r2"), newest(root.resolve("r2"), SEGMENT)));
             addToAll();
+
+            down = false;
+            await(
+                    () ->
+                            assertThat(List.of(live.size(), delayed.size()))
+                                    .containsOnly((int) items * ARTICLES));
+            assertThat(delayed)
+                    .as("the backlog, with the same keys")
+                    .containsExactlyElementsOf(live);
         }
     }
 
@@ -240,7 +272,9 @@ class EntityStorageTest {
 
     private ReplicaHost<?, ?> start(String node, Path directory) throws InterruptedException {
         Config joining = ConfigFactory.parseString("ringfence.join = " + !node.equals("r1"));
-        return hosts.setup(node, group, directory).withOverrides(joining).start();
+        ReplicaSetup<?, ?> setup = hosts.setup(node, group, directory).withOverrides(joining);
+        for (EntityOutbox<Stock.Counted> each : consumers) setup = setup.withOutbox(group, each);
+        return setup.start();
     }
 
     /** Long enough for several pages. */

@@ -44,9 +44,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +73,12 @@ class RepartitionTest {
     private TestHosts hosts;
     private final List<String> expected = new ArrayList<>();
     private final Set<String> eventKeys = ConcurrentHashMap.newKeySet();
+    private final Queue<Published<Stock.Counted>> audited = new ConcurrentLinkedQueue<>();
+    private final Queue<Published<Stock.Counted>> replayed = new ConcurrentLinkedQueue<>();
+
+    /** Whether the next start has a new consumer of the kept events. */
+    private boolean replays;
+
     private volatile boolean failing;
     private ReplicaHost<?, ?> host;
     private OperatorHttp http;
@@ -101,13 +110,14 @@ class RepartitionTest {
     }
 
     @Test
-    void entitiesTimersTokensAndTheReadModelContinue() throws Exception {
+    void entitiesTimersTokensKeptEventsAndTheReadModelContinue() throws Exception {
         start(1);
         order();
         for (int partitions : new int[] {3, 2, 4}) {
             EntryId token = token();
             EntryId before = highest;
             expireTheLastOrders();
+            replays = partitions == 4;
             if (partitions == 3) {
                 aServiceThatOutlivesTheNodeNeverReadsFromTheWrongPartition(partitions);
             } else {
@@ -127,6 +137,27 @@ class RepartitionTest {
         assertThat(model.strings("SELECT after FROM stock_history WHERE key = 'a0' ORDER BY id"))
                 .containsExactly("2", "1", "3", "2", "4", "3", "5", "4");
         assertThat(eventKeys).hasSameSizeAs(expected);
+        aNewConsumerAndARewindReadAllKeptEvents();
+    }
+
+    /**
+     * Each stock has two events in each round, and the service has added as many as there are
+     * stocks.
+     */
+    private void aNewConsumerAndARewindReadAllKeptEvents() {
+        await(() -> assertThat(audited).hasSize(2 * rounds * ORDERS + ORDERS));
+        var first = byEntity(audited);
+        await(() -> assertThat(byEntity(replayed)).isEqualTo(first));
+
+        audited.clear();
+        online(Exit.OK, "outbox", "rewind", "audit", "--to", "oldest");
+        online(Exit.OK, "outbox", "accept", "audit");
+        await(() -> assertThat(byEntity(audited)).isEqualTo(first));
+    }
+
+    private static Map<String, List<Published<Stock.Counted>>> byEntity(
+            Queue<Published<Stock.Counted>> events) {
+        return events.stream().collect(Collectors.groupingBy(Published::entityKey));
     }
 
     @Test
@@ -334,19 +365,27 @@ class RepartitionTest {
     }
 
     private void start(int partitions) throws IOException, InterruptedException {
-        Group<?, ?, ?> group = Shop.group().withPartitions(partitions).withVoters("r1");
-        host =
+        Group<?, ?, ?> group = Shop.keeping().withPartitions(partitions).withVoters("r1");
+        var setup =
                 hosts.setup("r1", group, root.resolve("data" + generation))
                         .withOutbox(
                                 group,
                                 EntityOutbox.jdbc(
                                         "orders", Order.Moved.class, model.source(), this::insert))
+                        .withOutbox(group, collecting("audit", audited).fromNow())
                         .withTable(
                                 group,
                                 StateTable.of("stock", Stock.class, model.source())
-                                        .withHistory(Duration.ofDays(1)))
-                        .start();
+                                        .withHistory(Duration.ofDays(1)));
+        var late = collecting("late", replayed).fromOldest();
+        host = (replays ? setup.withOutbox(group, late) : setup).start();
         http = OperatorHttp.start(host, "127.0.0.1", 0);
+    }
+
+    private static EntityOutbox<Stock.Counted> collecting(
+            String name, Queue<Published<Stock.Counted>> into) {
+        return EntityOutbox.jdbcBatches(
+                name, Stock.Counted.class, model.source(), (sql, batch) -> into.addAll(batch));
     }
 
     private void insert(Connection sql, String order, Published<Order.Moved> next)

@@ -40,6 +40,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -149,8 +150,12 @@ final class CounterCluster extends SampleCluster implements AutoCloseable {
     /** Gives a timer to some more of the first counters. */
     void setTimers() {
         int first = timers;
-        timers += Math.max(100, count / 100);
+        timers += timersPerCall();
         request(leader(), "set-timers", first, timers).done();
+    }
+
+    private int timersPerCall() {
+        return Math.max(100, count / 100);
     }
 
     /** The clients read all counters, and write to that many of the first. */
@@ -240,14 +245,41 @@ final class CounterCluster extends SampleCluster implements AutoCloseable {
         }
     }
 
-    /** Starts all nodes with clocks that are past every timer. */
+    /** Starts all nodes with clocks that are past every timer, and with the outbox's handler. */
     void startAfterTheTimers() {
         String clock = "-Dringfence.clock-offset=" + 2 * CounterEntities.DELAY.toHours() + "h";
-        cluster.nodes().forEach(node -> start(node, NodeProcess.jar(), clock));
+        String handler = "-D" + CounterEntities.DELIVERS + "=true";
+        cluster.nodes().forEach(node -> start(node, NodeProcess.jar(), clock, handler));
     }
 
-    /** Each counter is right, and each timer has fired once. */
+    /** The events from data format 5 have waited in the heap, and come before those in the feed. */
+    private void checkEvents() {
+        Set<Integer> published =
+                IntStream.range(0, Math.min(timers, CounterEntities.PUBLISHING))
+                        .boxed()
+                        .collect(Collectors.toSet());
+        cluster.await(
+                "all events are delivered",
+                () ->
+                        cluster.nodes().stream()
+                                .flatMap(CounterCluster::delivered)
+                                .collect(Collectors.toSet())
+                                .equals(published));
+        for (Node node : cluster.nodes()) {
+            assertThat(delivered(node).distinct().map(number -> number / timersPerCall()).toList())
+                    .isSorted();
+        }
+    }
+
+    private static Stream<Integer> delivered(Node node) {
+        return node.process().output().stream()
+                .filter(line -> line.startsWith("delivered "))
+                .map(line -> Integer.valueOf(line.substring(line.indexOf(' ') + 1)));
+    }
+
+    /** Each counter is right, each timer has fired once, and each event was delivered. */
     void check() {
+        checkEvents();
         Node leader = leader();
         cluster.await(
                 "all timers have fired",

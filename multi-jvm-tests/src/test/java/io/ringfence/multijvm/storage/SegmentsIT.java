@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Entities and their timers are upgraded from the last release, and their segments suffer faults.
- * All of that happens under load, and a node leads after its fault, so that its segments are read.
+ * Entities, their timers and their waiting events are upgraded from the last release, and their
+ * segments suffer faults. All of that happens under load, and a node leads after its fault, so that
+ * its segments are read.
  */
 class SegmentsIT {
     private static final int FEW = 2_000;
