@@ -377,11 +377,15 @@ tests:
       - {series: 'ringfence_kept_size_bytes{group="g-1", replica="r1", kind="cart"}', values: 9000000000x10}
     alert_rule_test:
       - {eval_time: 5m, alertname: RingfenceBacklogLarge, exp_alerts: []}
+      - {eval_time: 5m, alertname: RingfenceHistoryBacklogLarge, exp_alerts: []}
     promql_expr_test:
       - eval_time: 7m
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceBacklogLarge", alertstate="firing"})
         exp_samples:
           - {labels: '{group="g-1", outbox="mails", severity="ticket"}', value: 1}
+      - eval_time: 7m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceHistoryBacklogLarge", alertstate="firing"})
+        exp_samples:
           - {labels: '{group="g-1", table="carts", severity="ticket"}', value: 1}
 
   - name: an outbox has stopped

@@ -229,14 +229,12 @@ groups:
           manual: docs/use/outbox.md#when-delivery-fails
 
       - alert: RingfenceBacklogLarge
-        expr: |
-          max by (cluster, namespace, job, group, outbox, table) (
-            ringfence_outbox_size_bytes > 1073741824 or ringfence_table_lag_size_bytes > 1073741824)
+        expr: max by (cluster, namespace, job, group, outbox) (ringfence_outbox_size_bytes > 1073741824)
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: >-
-            {{ $value | humanize1024 }}B wait for {{ $labels.outbox }}{{ $labels.table }} of {{ $labels.group }}, on the
+            {{ $value | humanize1024 }}B wait in the outbox {{ $labels.outbox }} of {{ $labels.group }}, on the
             disk of every replica. Correct the cause that ./ringfence outbox list shows, or remove a consumer that no
             release needs.
           manual: docs/operate/memory.md#the-disk
@@ -296,6 +294,16 @@ groups:
             The table {{ $labels.table }} of {{ $labels.group }} is behind or cannot be written.
             Correct the cause that ./ringfence outbox list shows.
           manual: docs/operate/monitoring.md#tables
+
+      - alert: RingfenceHistoryBacklogLarge
+        expr: max by (cluster, namespace, job, group, table) (ringfence_table_lag_size_bytes > 1073741824)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            {{ $value | humanize1024 }}B wait for the history of the table {{ $labels.table }} of {{ $labels.group }},
+            on the disk of every replica. Correct the cause that ./ringfence outbox list shows.
+          manual: docs/operate/memory.md#the-disk
 
       - alert: RingfenceTableRefusesRows
         expr: max by (cluster, namespace, job, group, table) (ringfence_table_refused_rows > 0)

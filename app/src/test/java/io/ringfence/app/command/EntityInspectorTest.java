@@ -550,7 +550,7 @@ class EntityInspectorTest {
                 .doesNotContain("table.orders");
         assertThat(PromQuery.ofAlerts())
                 .filteredOn(query -> query.expression().contains("_table_"))
-                .hasSize(3)
+                .hasSize(4)
                 .allSatisfy(query -> query.assertIsAnsweredBy(scrape));
     }
 

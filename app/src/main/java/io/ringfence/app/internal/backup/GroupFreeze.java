@@ -9,7 +9,6 @@ import io.ringfence.app.internal.support.Exit;
 import io.ringfence.app.internal.support.Table;
 import io.ringfence.internal.client.Deadline;
 import io.ringfence.protocol.internal.effects.Envelope;
-import io.ringfence.protocol.internal.effects.Streams;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,7 +114,6 @@ public final class GroupFreeze implements AutoCloseable {
         List<String> left = new ArrayList<>();
         long events =
                 OutboxCommands.select(outboxes, false).stream()
-                        .filter(each -> !isRetention(each))
                         .mapToLong(each -> each.path("events").asLong())
                         .sum();
         if (events > 0) left.add("%,d messages and events are left".formatted(events));
@@ -125,11 +123,6 @@ public final class GroupFreeze implements AutoCloseable {
             }
         }
         return left;
-    }
-
-    /** Kept events move to the new partitions. */
-    private static boolean isRetention(JsonNode outbox) {
-        return outbox.path("name").asText().startsWith(Streams.KEPT);
     }
 
     /** Waits until all partitions answer, and {@code pending} finds nothing in their outboxes. */
@@ -183,7 +176,7 @@ public final class GroupFreeze implements AutoCloseable {
         reasons.addAll(OutboxCommands.problems(outboxes.path("outboxes")));
         for (JsonNode each : outboxes.path("outboxes")) {
             long events = each.path("events").asLong();
-            if (events == 0 || isRetention(each)) continue;
+            if (events == 0 || OutboxCommands.isRetention(each)) continue;
             reasons.add(
                     each.has("table")
                             ? OutboxCommands.lag(each)

@@ -69,6 +69,14 @@ class PartitionCallsTest {
     }
 
     @Test
+    void feed() throws IOException {
+        assertRequest(
+                new FeedCall(FeedCall.Action.REWIND, "report", 17L, 30_000),
+                "feed",
+                "{'action':'REWIND','name':'report','timeMillis':17,'withinMillis':30000}");
+    }
+
+    @Test
     void freeze() throws IOException {
         assertRequest(new Freezing(true, 30_000), "freeze", "{'frozen':true,'withinMillis':30000}");
         assertRequest(new Freezing(false, 0), "freeze", "{'frozen':false,'withinMillis':0}");
