@@ -23,13 +23,12 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.message.HeapLevel;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -90,13 +89,13 @@ class FullDiskTest {
     /** The handler's commands add data too. The test follows the files, as a small disk would. */
     @Test
     void aBacklogGivesTheDiskBackByItself(@TempDir Path directory) throws InterruptedException {
-        AtomicBoolean down = new AtomicBoolean(true);
+        CountDownLatch receiver = new CountDownLatch(1);
         var consumer =
                 EntityOutbox.each(
                         "slow",
                         Notes.Written.class,
                         (id, next) -> {
-                            if (down.get()) throw new IOException("the receiver is down");
+                            receiver.await();
                             return id.equals("n")
                                     ? Optional.of(new Notes.Write("seen" + next.sequence(), "x"))
                                     : Optional.empty();
@@ -123,7 +122,7 @@ class FullDiskTest {
                                     .contains("r1 is full"));
             assertThat(disk.level()).isEqualTo(HeapLevel.FULL);
 
-            down.set(false);
+            receiver.countDown();
             await(
                     () -> {
                         follow.run();
