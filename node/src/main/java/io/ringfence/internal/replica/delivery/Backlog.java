@@ -8,6 +8,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.internal.effects.EventId;
 import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.effects.FeedConsumer;
+import io.ringfence.protocol.internal.effects.FeedStream;
 import io.ringfence.protocol.internal.effects.OutboxEvent;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
@@ -72,6 +73,14 @@ record Backlog(String outbox, PendingEffects effects, Index at, Optional<FeedRea
     /** The id of the newest record in the outbox's streams, even if it was erased. */
     EventId lastInFeed() {
         return consumer().map(effects.feed()::last).orElse(EventId.ZERO);
+    }
+
+    /** How many records the outbox's streams have ever had. */
+    long recordsInFeed() {
+        return consumer().stream()
+                .flatMap(c -> effects.feed().streamsOf(c).stream())
+                .mapToLong(FeedStream::records)
+                .sum();
     }
 
     /** Whether an erasure may have removed that event from the feed. */

@@ -42,6 +42,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private static final long BATCH_BYTES_MAX = 4 << 20;
     private static final Duration ACKNOWLEDGE_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration REST_MAX = Duration.ofSeconds(2);
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
     /** Handler calls that return no command share one acknowledgement, for at most this long. */
@@ -53,6 +54,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private final Outbox<E, C> outbox;
     private final Requester<C, ?> requester;
     private final HandlerCalls calls;
+    private final CatchUpPace pace = new CatchUpPace();
 
     /** Present for a handler that stores its position. */
     private final Optional<PositionedWrites<E>> positioned;
@@ -225,8 +227,17 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             new ConcurrentDelivery<>(codec, each, run, waiting).run(leadership);
             return;
         }
+        long restNanos = deliverBatch();
+        if (restNanos <= 0) return;
+        if (restNanos > unacknowledgedNanosLeft()) acknowledgeHandled();
+        TimeUnit.NANOSECONDS.sleep(Math.min(restNanos, REST_MAX.toNanos()));
+    }
+
+    /** Returns how long to rest, in nanoseconds. */
+    private long deliverBatch() throws InterruptedException, HandlerCalls.Unwanted {
         Backlog backlog = waiting.read();
-        if (!waiting.isCurrent(backlog)) return;
+        if (!waiting.isCurrent(backlog)) return 0;
+        long startNanos = System.nanoTime();
         List<OutboxEvent> batch = batch(backlog);
         wasUnreadable = false;
         if (batch.isEmpty()) passErased(backlog);
@@ -236,6 +247,14 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         if (unacknowledgedNanosLeft() <= 0 || backlog.effects().outbox(outbox.name()).size() > 0) {
             acknowledgeHandled();
         }
+        if (failures > 0 || !Backlog.feedHasAfter(backlog.effects(), outbox.name(), handled))
+            return 0;
+        return pace.afterBatch(
+                batch.size(),
+                System.nanoTime() - startNanos,
+                backlog.at().value(),
+                backlog.recordsInFeed(),
+                shared.budget().groups());
     }
 
     /** No read model has stored the id of an erased record as its position. */
