@@ -261,13 +261,6 @@ public final class GroupEffects {
         return applied.outbox(outbox).contains(event);
     }
 
-    /** Waits until the outbox contains events after the given one, and returns that state. */
-    public synchronized PendingEffects awaitEvents(String outbox, EventId after)
-            throws InterruptedException {
-        while (applied.outbox(outbox).after(after).size() == 0) wait();
-        return applied;
-    }
-
     public PendingEffects pending() {
         return applied;
     }

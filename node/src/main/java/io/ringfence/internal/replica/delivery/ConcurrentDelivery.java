@@ -198,9 +198,10 @@ final class ConcurrentDelivery<E, C> {
         boolean rests =
                 deliveries.size() == 0 && (queue.size() == 0 || !queue.deadLetters().isEmpty());
         blocked = failing || rests ? window.whyBlocked(now) : Optional.empty();
+        boolean changed = !blocked.equals(before) || (!failing && !reported.isEmpty());
         if (!failing) reported = "";
         if (!failing && blocked.isEmpty()) effects.succeeded(outbox.name());
-        else if (!blocked.equals(before)) publishReport();
+        else if (changed) publishReport();
     }
 
     private void publishReport() {

@@ -247,8 +247,9 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         if (unacknowledgedNanosLeft() <= 0 || backlog.effects().outbox(outbox.name()).size() > 0) {
             acknowledgeHandled();
         }
-        if (failures > 0 || !Backlog.feedHasAfter(backlog.effects(), outbox.name(), handled))
+        if (failures > 0 || !Backlog.feedHasAfter(backlog.effects(), outbox.name(), handled)) {
             return 0;
+        }
         return pace.afterBatch(
                 batch.size(),
                 System.nanoTime() - startNanos,
