@@ -63,7 +63,7 @@ record Timers<S>(DecidingState<S> ahead) {
                         .or(() -> outboxRefusal(made))
                         .or(() -> timerRefusal(firing))
                         .or(() -> ahead.messageRefusal(firing, true))
-                        .or(() -> refusal.apply(() -> ahead.growth(made.after(), firing)));
+                        .or(() -> refusal.apply(() -> growth(id, made, firing)));
         EncodedDecision<S> decision = made;
         if (failure.isPresent()) {
             decision =
@@ -77,6 +77,15 @@ record Timers<S>(DecidingState<S> ahead) {
         EntryEffects result = failure.isPresent() ? decision.effects() : ahead.recorded(firing);
         Content.Decided content = Content.Decided.of(decision.events(), result);
         return ahead.appended(id, stampMillis, content, decision, ahead.sessions());
+    }
+
+    /** As for a command, the records that the feed keeps count. */
+    private Growth growth(EntryId id, EncodedDecision<S> made, EntryEffects firing) {
+        Growth growth = ahead.growth(made.after(), firing);
+        if (growth != Growth.NONE) return growth;
+        Content.Decided content = Content.Decided.of(made.events(), firing);
+        Content.Decided fed = new FeedRules<>(ahead).fed(id, content, made.decoded());
+        return fed.feed().appended().isEmpty() ? Growth.NONE : Growth.GROWS;
     }
 
     private Optional<String> outboxRefusal(EncodedDecision<S> made) {

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -142,7 +143,7 @@ final class SimConsumers {
         }
         PendingEffects seen = effects.after(n.applied);
         Optional<FeedConsumer> consumer = seen.feed().consumer(name);
-        TreeSet<EventId> waiting =
+        NavigableSet<EventId> waiting =
                 consumer.map(c -> records.waiting(n, seen.feed(), c)).orElseGet(TreeSet::new);
         ledger.onRead(name, n.applied, waiting, seen.outbox(name));
         return Optional.of(new View(name, at.get(), consumer, waiting, seen.outbox(name)));
@@ -153,7 +154,7 @@ final class SimConsumers {
             String name,
             EntryId at,
             Optional<FeedConsumer> consumer,
-            TreeSet<EventId> waiting,
+            NavigableSet<EventId> waiting,
             OutboxQueue heap) {
         /** Like {@code HeapWindow}: an event from before a rewind waits for the earlier ones. */
         boolean awaitsRepeats(OutboxEvent event) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -70,7 +71,7 @@ final class SimFeedRecords {
     }
 
     /** What waits for the consumer. The node's log has the entry that the feed is of. */
-    TreeSet<EventId> waiting(SimNode n, Feed feed, FeedConsumer consumer) {
+    NavigableSet<EventId> waiting(SimNode n, Feed feed, FeedConsumer consumer) {
         TreeSet<EventId> all = new TreeSet<>();
         for (FeedStream stream : feed.streamsOf(consumer)) {
             EventId from = consumer.position().max(stream.floor());

@@ -22,6 +22,7 @@ import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
+import io.ringfence.protocol.internal.log.Growth;
 import io.ringfence.protocol.internal.session.Decider;
 import io.ringfence.protocol.internal.session.DecidingState;
 import io.ringfence.protocol.internal.session.EffectsLimits;
@@ -60,6 +61,17 @@ class LeaderFeedTest {
         @Override
         public EncodedDecision<String> decide(String state, Entry command, int version) {
             return EffectsFixture.state().machine().decide(state, command, version);
+        }
+
+        @Override
+        public EncodedDecision<String> onTimer(
+                String state, String key, EntryId id, long stampMillis, int version) {
+            return EffectsFixture.state().machine().onTimer(state, key, id, stampMillis, version);
+        }
+
+        @Override
+        public Growth growth(String before, String after) {
+            return Growth.NONE;
         }
 
         @Override
@@ -281,6 +293,30 @@ class LeaderFeedTest {
                 Optional.of(Payload.utf8("paid")));
 
         assertThat(group.events()).containsOnlyOnce("paid");
+    }
+
+    @Test
+    void aTimerWhoseEventsAreKeptGrowsTheGroup() {
+        group.submit("schedule a 500");
+        assertThat(growthOfNextTimer()).containsExactly(Growth.NONE);
+
+        declared = List.of(ALL);
+        assertThat(growthOfNextTimer()).containsExactly(Growth.GROWS);
+    }
+
+    private List<Growth> growthOfNextTimer() {
+        DecidingState<?> state = LeaderCommands.deciding(group.leader.replication()).orElseThrow();
+        List<Growth> asked = new ArrayList<>();
+        state.fire(
+                state.nextTimer(),
+                EntryId.of(5, 99),
+                state.nextTimerMillis(),
+                1,
+                growth -> {
+                    asked.add(growth.get());
+                    return Optional.empty();
+                });
+        return asked;
     }
 
     @Test
