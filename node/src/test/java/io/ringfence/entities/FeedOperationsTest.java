@@ -185,11 +185,13 @@ class FeedOperationsTest {
         for (int i = 0; i < 6; i++) write(20, 10_000);
         await(() -> assertThat(status("kept.diary").events()).isZero());
         NodeDisk.of(host.system()).assumeFreeBytes(25 << 20);
+        // A session repeats a command that only the limit of the log rejects.
+        Duration brief = Duration.ofMillis(500);
         var diaries = host.entities(Diary.class);
         await(
                 () ->
                         assertThat(
-                                        diaries.submit(new Write("b", 1, 1), TIMEOUT)
+                                        diaries.submit(new Write("b", 1, 1), brief)
                                                 .toCompletableFuture()
                                                 .join())
                                 .asString()
