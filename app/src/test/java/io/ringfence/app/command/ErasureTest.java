@@ -39,6 +39,7 @@ import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -370,6 +371,7 @@ class ErasureTest {
     @Test
     @Order(4)
     void anErasureIsIncompleteWhileAnOutboxOrAnAbandonedTableHasTheEntity() throws Exception {
+        addAndRemoveAHistory();
         submit(0, Customer.Action.BOUNCE, "dan", "hello").orElseThrow();
         submit(0, Customer.Action.MAIL, SECRET, SECRET).orElseThrow();
         submit(0, Customer.Action.BOUNCE, SECRET, SECRET).orElseThrow();
@@ -397,17 +399,19 @@ class ErasureTest {
         assertThat(report)
                 .startsWith("The erasure is incomplete")
                 .contains("the outbox mails of", "the table former has rows")
-                .hasLineCount(5);
+                .contains("run ringfence outbox remove table.removed")
+                .hasLineCount(6);
         Matcher remedy = REMEDY.matcher(report);
         for (int letters = 0; letters < 2; letters++) {
             assertThat(remedy.find()).as(report).isTrue();
             succeed(remedy.group(2).replace("ID", remedy.group(1)).split(" "));
         }
-        String partition = "" + Partition.of("customer/" + SECRET, 2);
+        String partition = "" + partitionOf(SECRET);
         Matcher mail = Pattern.compile("undelivered events: ([0-9/]+)").matcher(report);
         assertThat(mail.find()).isTrue();
         succeed("outbox", "skip", "mails", "--up-to", mail.group(1), "--partition", partition);
         reports.execute("DROP TABLE former");
+        succeed("outbox", "remove", "table.removed");
         // The history of the receiver has the metadata of the message.
         Path file = Files.writeString(root.resolve("keys"), SECRET + "\r\nreceiver\n");
 
@@ -416,6 +420,33 @@ class ErasureTest {
 
         assertNothingHasTheSecret();
         await(() -> assertThat(deadLetters()).as("of other entities").isEqualTo(2));
+    }
+
+    /** Its consumer stays in the feed of the secret's partition. */
+    private static void addAndRemoveAHistory() {
+        var table =
+                StateTable.of("removed", Customer.class, reports.source())
+                        .withHistory(Duration.ofDays(1));
+        var added = Stream.of(0, 1, 2).map(node -> shop(node).addTable(table)).toList();
+        String neighbour =
+                Stream.iterate("fay", key -> key + "x")
+                        .filter(key -> partitionOf(key) == partitionOf(SECRET))
+                        .findFirst()
+                        .orElseThrow();
+        submit(0, Customer.Action.NAME, neighbour, "").orElseThrow();
+        added.forEach(each -> each.close());
+        await(
+                () ->
+                        assertThat(shop(0).cluster().toCompletableFuture().join())
+                                .flatMap(PartitionStatus::replicas)
+                                .flatMap(replica -> replica.effects().orElseThrow().outboxes())
+                                .filteredOn(each -> each.name().equals("table.removed"))
+                                .isNotEmpty()
+                                .noneMatch(OutboxStatus::handled));
+    }
+
+    private static int partitionOf(String key) {
+        return Partition.of("customer/" + key, 2);
     }
 
     private static long deadLetters() {

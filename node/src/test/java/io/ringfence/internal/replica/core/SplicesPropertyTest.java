@@ -28,8 +28,10 @@ import io.ringfence.internal.replica.state.DeferredChange;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.StateUnavailable;
+import io.ringfence.protocol.internal.effects.Subscription;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +55,8 @@ class SplicesPropertyTest {
     private static final int STEPS = 500;
     private static final List<String> KEYS = List.of("a", "b", "c");
     private static final String WATCHED = "ledger/a";
+    private static final FeedDemand COUNTING =
+            FeedDemand.NONE.of(List.of(Subscription.keeping("ledger", 1)), Feed.NONE);
     private static final Context CONTEXT = new Context(EntryId.of(1, 1), 0, 1, 0, Map.of());
 
     private enum Mutant {
@@ -179,8 +183,7 @@ class SplicesPropertyTest {
         Action action = action(random.nextInt(40));
         Edit edit = new Edit(KEYS.get(random.nextInt(KEYS.size())), action, random.nextLong());
         var decision =
-                machine.decide(
-                        ahead.logging(true, FeedDemand.NONE), CONTEXT, edit, machine.guard(false));
+                machine.decide(ahead.logging(true, COUNTING), CONTEXT, edit, machine.guard(false));
         boolean rejected = random.nextInt(10) == 0;
         if (!rejected || mutant == Mutant.KEEPS_REJECTED) ahead = decision.after();
         if (rejected || decision.events().isEmpty()) return;
@@ -280,6 +283,7 @@ class SplicesPropertyTest {
             for (String key : KEYS) {
                 String id = "ledger/" + key;
                 assertThat(stateOf(state.get(id))).isEqualTo(expected.getOrDefault(id, ""));
+                assertThat(StoredEntity.of(state.get(id)).sequence()).isEqualTo(eventsOf(id));
                 assertThat(state.valueBytes(id))
                         .isEqualTo(state.get(id) == null ? 0 : state.get(id).length);
             }
@@ -292,6 +296,13 @@ class SplicesPropertyTest {
             for (int index = Math.max(1, snapshot - 20); index <= applied; index++) {
                 readAsATable(index);
             }
+        }
+
+        private long eventsOf(String id) {
+            return log.subList(0, applied + 1).stream()
+                    .flatMap(each -> each.decoded().stream())
+                    .filter(event -> event.hasEvent() && event.id().equals(id))
+                    .count();
         }
 
         /** Only a state that the snapshot has replaced may be missing. */
