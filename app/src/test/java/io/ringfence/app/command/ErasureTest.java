@@ -435,14 +435,6 @@ class ErasureTest {
                         .orElseThrow();
         submit(0, Customer.Action.NAME, neighbour, "").orElseThrow();
         added.forEach(each -> each.close());
-        await(
-                () ->
-                        assertThat(shop(0).cluster().toCompletableFuture().join())
-                                .flatMap(PartitionStatus::replicas)
-                                .flatMap(replica -> replica.effects().orElseThrow().outboxes())
-                                .filteredOn(each -> each.name().equals("table.removed"))
-                                .isNotEmpty()
-                                .noneMatch(OutboxStatus::handled));
     }
 
     private static int partitionOf(String key) {

@@ -401,8 +401,8 @@ public final class GroupEffects {
         long queuedMillis = queue.oldest().map(OutboxEvent::stampMillis).orElse(Long.MAX_VALUE);
         boolean served =
                 handled.contains(outbox)
-                        || Envelope.holdsCommands(outbox)
-                        || outbox.startsWith(Streams.KEPT);
+                        || outbox.startsWith(Streams.KEPT)
+                        || (Envelope.holdsCommands(outbox) && !outbox.startsWith(TABLE));
         Optional<Failure> failure = Optional.ofNullable(failures.get(outbox));
         Optional<String> error =
                 now.feed()

@@ -84,6 +84,7 @@ public record WaitingValues(
                                                         bound,
                                                         group,
                                                         name,
+                                                        Envelope.holdsCommands(name),
                                                         waiting(effects.outbox(name)))),
                         effects.feed().streams().stream()
                                 .map(stream -> unreadable(bound, group, records, stream)))
@@ -103,7 +104,7 @@ public record WaitingValues(
         String consumer = records.slowest(stream);
         String kept = MAY_CONTAIN.formatted(name.get(), consumer, group);
         if (records.isOnDisk(stream)) return Optional.of(kept);
-        return unreadable(machine, group, consumer, records.events(stream))
+        return unreadable(machine, group, consumer, false, records.events(stream))
                 .map(waiting -> consumer.startsWith(Streams.KEPT) ? kept : waiting);
     }
 
@@ -141,8 +142,8 @@ public record WaitingValues(
             EventSourcedMachine<?, ?, ?, ?> machine,
             String group,
             String name,
+            boolean commands,
             List<Payload> waiting) {
-        boolean commands = Envelope.holdsCommands(name);
         List<String> failures =
                 waiting.stream()
                         .flatMap(each -> failure(machine, commands, each).stream())
