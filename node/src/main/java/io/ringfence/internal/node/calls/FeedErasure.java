@@ -84,8 +84,12 @@ final class FeedErasure {
             read += found.read();
             cursor = found.next();
             if (cursor == null) return List.of();
-            String progress = "the search of the backlog of %s (%,d records read)";
-            return List.of(String.format(Locale.ROOT, progress, nameOf(partition), read));
+            return List.of(
+                    String.format(
+                            Locale.ROOT,
+                            "the search of the backlog of %s (%,d records read)",
+                            nameOf(partition),
+                            read));
         }
 
         void erase(EventId upTo) {
