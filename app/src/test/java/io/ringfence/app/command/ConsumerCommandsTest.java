@@ -148,7 +148,7 @@ class ConsumerCommandsTest {
                 .singleElement()
                 .asString()
                 .contains("in d7");
-        assertThat(run("inspect entries"))
+        assertThat(run("inspect entries --limit 100"))
                 .contains("\"published\":[\"mails\"]")
                 .containsPattern("\"subscribed\":\\[[^]]*kept.diary");
     }
