@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -179,6 +180,35 @@ class FeedOperationsTest {
                 .as("the age of an expired event")
                 .isGreaterThanOrEqualTo(1_000);
         assertThatAFullDiskNamesTheBacklog();
+    }
+
+    @Test
+    void anErasureIsRejectedWithoutRoomForTheSegmentsOfItsEntities() throws Exception {
+        host = release(MONTH).start();
+        done(host.entities(Diary.class).submit(new Write("rare", 1, 1), TIMEOUT));
+        EntryId last = EntryId.ZERO;
+        for (int i = 0; i < 160; i++) last = write(2, 100_000);
+        done(partition().skip("mails", last, TIMEOUT));
+        EntryId marker = only(host.partitioned(group).snapshot(TIMEOUT)).orElseThrow();
+        await(
+                () ->
+                        assertThat(partition().status().toCompletableFuture().join().snapshot())
+                                .isGreaterThanOrEqualTo(marker));
+        NodeDisk.of(host.system()).assumeFreeBytes(64 << 20);
+
+        assertThat(erase("a"))
+                .isInstanceOf(Outcome.Rejected.class)
+                .asString()
+                .contains("r1 needs room for", "Free or enlarge its disk");
+        assertThat(done(host.entities(Diary.class).state("a", TIMEOUT))).isEqualTo(320);
+        assertThat(erase("rare")).isInstanceOf(Outcome.Done.class);
+    }
+
+    private Outcome<List<String>> erase(String key) {
+        return host.partitioned(group)
+                .erase(Map.of("diary", List.of(key)), TIMEOUT)
+                .toCompletableFuture()
+                .join();
     }
 
     private void assertThatAFullDiskNamesTheBacklog() {

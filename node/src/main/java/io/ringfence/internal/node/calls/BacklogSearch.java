@@ -5,6 +5,8 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.FeedEntries;
 import io.ringfence.internal.replica.entity.levels.FeedRecord;
+import io.ringfence.internal.replica.entity.levels.FeedWriter;
+import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.internal.replica.group.RunningReplica;
 import io.ringfence.protocol.internal.effects.EventId;
@@ -32,9 +34,12 @@ import java.util.stream.Stream;
  * @param after no record up to this id is read
  * @param upTo no later record is read
  * @param from where the previous call has ended
+ * @param withKept whether it also reads the records that all consumers have had
  */
-record BacklogSearch(Set<String> ids, EventId after, EventId upTo, Cursor from)
+record BacklogSearch(Set<String> ids, EventId after, EventId upTo, Cursor from, boolean withKept)
         implements PartitionCalls.Call<BacklogSearch.Response> {
+    static final long SEGMENT_BYTES = FeedWriter.rangeBytes(Merges.Sizes.FORMAT);
+
     private static final Duration CALL_TIME = Duration.ofSeconds(1);
 
     /** The streams with lower numbers are read, and this one up to that id. */
@@ -56,6 +61,7 @@ record BacklogSearch(Set<String> ids, EventId after, EventId upTo, Cursor from)
     /**
      * @param waiting by consumer
      * @param held the entities that those records are from
+     * @param segments a name for each segment in which a record of the entities was found
      * @param read how many records the call has read
      * @param next null at the end
      * @param repeats whether a consumer is getting events again, after a rewind
@@ -63,6 +69,7 @@ record BacklogSearch(Set<String> ids, EventId after, EventId upTo, Cursor from)
     record Response(
             Map<String, Waiting> waiting,
             Set<String> held,
+            Set<String> segments,
             long read,
             Cursor next,
             boolean hasStreams,
@@ -84,13 +91,14 @@ record BacklogSearch(Set<String> ids, EventId after, EventId upTo, Cursor from)
         Feed feed = reader.feed();
         Map<String, Waiting> waiting = new TreeMap<>();
         Set<String> held = new HashSet<>();
+        Set<String> segments = new HashSet<>();
         long read = 0;
         Cursor next = null;
         for (FeedStream stream : feed.streams()) {
             if (next != null || stream.number() < from.stream() || !mayHave(stream)) continue;
             Map<String, EventId> delivered = delivered(feed, stream);
-            if (delivered.isEmpty()) continue;
-            EventId start = Collections.min(delivered.values()).max(after);
+            if (delivered.isEmpty() && !withKept) continue;
+            EventId start = withKept ? after : Collections.min(delivered.values()).max(after);
             if (stream.number() == from.stream()) start = start.max(from.last());
             Iterator<FeedRecord> records = reader.after(stream, start);
             while (next == null && records.hasNext()) {
@@ -100,6 +108,7 @@ record BacklogSearch(Set<String> ids, EventId after, EventId upTo, Cursor from)
                 String id = FeedEntries.entityOf(stream, record);
                 if (ids.contains(id)) {
                     held.add(id);
+                    segments.add(stream.number() + "/" + record.offset() / SEGMENT_BYTES);
                     add(record.id(), delivered, waiting);
                 }
                 if (end.isOver()) next = new Cursor(stream.number(), record.id());
@@ -108,7 +117,8 @@ record BacklogSearch(Set<String> ids, EventId after, EventId upTo, Cursor from)
         boolean repeats =
                 feed.consumers().values().stream()
                         .anyMatch(each -> each.repeatsUpTo().isAfter(each.position()));
-        return new Response(waiting, held, read, next, !feed.streams().isEmpty(), repeats);
+        return new Response(
+                waiting, held, segments, read, next, !feed.streams().isEmpty(), repeats);
     }
 
     private boolean mayHave(FeedStream stream) {

@@ -72,6 +72,8 @@ final class Erasure {
         start.requireTables(namesOf(host.tables().get()));
         // This refuses a node of an earlier release, before anything is deleted.
         check(Set.of(), start.ends());
+        FeedErasure feed = new FeedErasure(waits, ids);
+        feed.requireRoom(start.ends());
         // A message or a handler's command that is on its way would create the entity again.
         start.awaitOutboxes();
         delete();
@@ -79,7 +81,6 @@ final class Erasure {
         afterDeletions.awaitOutboxes();
         // A table would keep the row of an entity whose deletion it has not read.
         afterDeletions.awaitTables();
-        FeedErasure feed = new FeedErasure(waits, ids);
         feed.erase(afterDeletions.ends());
         Purged purged = purge(afterDeletions.ends());
         // Until that snapshot, a rewound consumer could take erased events into the heap.

@@ -14,6 +14,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.EventId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Removes the records of deleted entities from the feeds, unless a consumer waits for them. */
@@ -62,10 +64,31 @@ final class FeedErasure {
 
         void search(EventId after, EventId upTo) {
             cursor = Cursor.START;
-            waits.until(() -> searchNext(new BacklogSearch(ids, after, upTo, cursor)));
+            waits.until(
+                    () ->
+                            searchNext(
+                                    new BacklogSearch(ids, after, upTo, cursor, false), this::add));
         }
 
-        private List<String> searchNext(BacklogSearch call) {
+        void findSegments(EventId upTo, Set<String> segments) {
+            cursor = Cursor.START;
+            waits.until(
+                    () ->
+                            searchNext(
+                                    new BacklogSearch(ids, EventId.ZERO, upTo, cursor, true),
+                                    found -> segments.addAll(found.segments())));
+        }
+
+        private void add(BacklogSearch.Response found) {
+            Map<String, Waiting> own = waiting.computeIfAbsent(partition, any -> new TreeMap<>());
+            found.waiting().forEach((name, more) -> own.merge(name, more, Waiting::plus));
+            held.addAll(found.held());
+            hasStreams = found.hasStreams();
+            repeats |= found.repeats();
+        }
+
+        private List<String> searchNext(
+                BacklogSearch call, Consumer<BacklogSearch.Response> adding) {
             var answer =
                     waits.get(
                             waits.calls()
@@ -76,18 +99,14 @@ final class FeedErasure {
                                             PurgeWaits.CALL_TIMEOUT));
             BacklogSearch.Response found = answer.result().orElse(null);
             if (found == null) return List.of(PurgeWaits.report(answer));
-            Map<String, Waiting> own = waiting.computeIfAbsent(partition, any -> new TreeMap<>());
-            found.waiting().forEach((name, more) -> own.merge(name, more, Waiting::plus));
-            held.addAll(found.held());
-            hasStreams = found.hasStreams();
-            repeats |= found.repeats();
+            adding.accept(found);
             read += found.read();
             cursor = found.next();
             if (cursor == null) return List.of();
             return List.of(
                     String.format(
                             Locale.ROOT,
-                            "the search of the backlog of %s (%,d records read)",
+                            "the search of the events of %s (%,d records read)",
                             nameOf(partition),
                             read));
         }
@@ -139,6 +158,45 @@ final class FeedErasure {
             open[p].ids.add(id);
             open[p].bytes += bytes;
         }
+    }
+
+    /**
+     * Fails unless all nodes have room for the rewrite. Reads the feeds only if their size is too
+     * much.
+     */
+    void requireRoom(List<EntryId> ends) {
+        if (whyNoRoom(Collections.nCopies(ends.size(), Long.MAX_VALUE)).isEmpty()) return;
+        List<Set<String>> segments =
+                ends.stream().<Set<String>>map(any -> new HashSet<>()).toList();
+        for (Share share : shares) {
+            share.findSegments(
+                    EventId.endOf(ends.get(share.partition)), segments.get(share.partition));
+        }
+        List<String> why =
+                whyNoRoom(
+                        segments.stream()
+                                .map(all -> all.size() * BacklogSearch.SEGMENT_BYTES)
+                                .toList());
+        if (!why.isEmpty()) throw new PurgeWaits.Failure(why.get(0));
+    }
+
+    private List<String> whyNoRoom(List<Long> bytes) {
+        List<String> why = new ArrayList<>();
+        for (String node : waits.nodes()) {
+            waits.until(
+                    () -> {
+                        var answer =
+                                waits.ask(
+                                        node,
+                                        new ErasureRoom(bytes),
+                                        String[].class,
+                                        PurgeWaits.CALL_TIMEOUT);
+                        if (answer.result().isEmpty()) return List.of(PurgeWaits.report(answer));
+                        why.addAll(List.of(answer.result().get()));
+                        return List.of();
+                    });
+        }
+        return why;
     }
 
     /**

@@ -62,6 +62,7 @@ public final class PartitionCalls {
                     Map.entry(PurgeCheck.class, "check-purge"),
                     Map.entry(PurgeScrub.class, "scrub"),
                     Map.entry(ErasureCheck.class, "check-erasure"),
+                    Map.entry(ErasureRoom.class, "check-room"),
                     Map.entry(BacklogSearch.class, "search-backlog"),
                     Map.entry(FeedErasure.Request.class, "erase-records"),
                     Map.entry(PurgeRounds.Request.class, "share-purge"),

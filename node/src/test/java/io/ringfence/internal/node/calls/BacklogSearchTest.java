@@ -82,7 +82,7 @@ class BacklogSearchTest {
     private Response search(Cursor from, Duration within) {
         var call =
                 new BacklogSearch(
-                        Set.of("cart/ann"), EventId.ZERO, EventId.endOf(log.lastId()), from);
+                        Set.of("cart/ann"), EventId.ZERO, EventId.endOf(log.lastId()), from, false);
         var received =
                 (BacklogSearch)
                         PartitionCalls.callOf(PartitionCalls.request(0, call)).orElseThrow();
@@ -105,7 +105,8 @@ class BacklogSearchTest {
 
         Response found = search(Cursor.START, Duration.ofDays(1));
 
-        assertThat(found).isEqualTo(new Response(Map.of(), Set.of(), 2, null, true, true));
+        assertThat(found)
+                .isEqualTo(new Response(Map.of(), Set.of(), Set.of(), 2, null, true, true));
     }
 
     @Test

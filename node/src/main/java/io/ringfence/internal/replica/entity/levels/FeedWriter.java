@@ -42,7 +42,7 @@ public final class FeedWriter {
 
     public FeedWriter(
             Merges.Sizes sizes, SegmentStore store, FeedLayout before, FeedChanges changes) {
-        this.rangeBytes = sizes.segmentBytes() / 2;
+        this.rangeBytes = rangeBytes(sizes);
         this.store = store;
         this.writer = new SegmentWriter(store);
         this.at = changes.streams().isEmpty() ? Index.ZERO : changes.at();
@@ -57,6 +57,11 @@ public final class FeedWriter {
                             added.hasNext() ? added.next() : null,
                             added));
         }
+    }
+
+    /** The offsets whose records share a segment. */
+    public static long rangeBytes(Merges.Sizes sizes) {
+        return sizes.segmentBytes() / 2;
     }
 
     /** Roughly what {@link #write} searches for erased records, and twice what it adds. */

@@ -143,6 +143,11 @@ public final class EntityFiles implements EntityTable.Source {
         copies.fewVoters(are);
     }
 
+    /** Whether the segments are in the chunk store too. */
+    public boolean hasSecondCopy() {
+        return copies.areWanted();
+    }
+
     public EntityDirectory directory() {
         return directory;
     }
