@@ -19,7 +19,8 @@ import org.pcollections.TreePMap;
  * not passed. Derived from the log alone. Immutable.
  */
 public final class Feed {
-    public static final Feed NONE = of(List.of(), Map.of(), 0, Index.ZERO);
+    public static final Feed NONE =
+            of(List.of(), TreePMap.<String, FeedConsumer>empty(), 0, Index.ZERO);
 
     /** From this many consumers on, a new one replaces the outboxes that have become empty. */
     private static final int CONSUMERS_KEPT_MAX = 256;

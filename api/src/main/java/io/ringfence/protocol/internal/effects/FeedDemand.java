@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pcollections.TreePSet;
 
 /**
  * What a leader has to log for the {@link Feed}, including the subscriptions that its next entry
@@ -24,7 +24,12 @@ public record FeedDemand(
         Set<String> events,
         Set<String> histories) {
     public static final FeedDemand NONE =
-            new FeedDemand(false, List.of(), List.of(), Set.of(), Set.of());
+            new FeedDemand(
+                    false,
+                    List.of(),
+                    List.of(),
+                    TreePSet.<String>empty(),
+                    TreePSet.<String>empty());
 
     /** The demand of a group that has a feed. This instance if neither argument has changed it. */
     @SuppressWarnings("ReferenceEquality") // each decision calls it, and a change is a new list
@@ -46,9 +51,8 @@ public record FeedDemand(
 
     private static Set<String> kinds(
             List<String> streams, Function<String, Optional<String>> kindOf) {
-        return streams.stream()
-                .flatMap(name -> kindOf.apply(name).stream())
-                .collect(Collectors.toUnmodifiableSet());
+        return TreePSet.from(
+                streams.stream().flatMap(name -> kindOf.apply(name).stream()).toList());
     }
 
     /** Whether the events of that kind have to be logged, also if they are not published. */
