@@ -143,7 +143,9 @@ class ConsumerCommandsTest {
         assertThat(run("outbox list"))
                 .contains("kept.diary: 12 events")
                 .doesNotContainPattern("kept.diary +shop");
-        assertThat(run("inspect outbox kept.diary").lines()).hasSize(EVENTS);
+        assertThat(run("inspect outbox kept.diary").lines())
+                .hasSize(EVENTS)
+                .allMatch(line -> line.contains("\"text\":\"in d") && line.contains("diary/d"));
         assertThat(run("inspect outbox mails --search diary/d7").lines())
                 .singleElement()
                 .asString()

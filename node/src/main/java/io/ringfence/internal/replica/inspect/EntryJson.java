@@ -12,6 +12,7 @@ import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.legacy.OldFormats;
 import io.ringfence.internal.replica.entity.EntityMachine;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.Acknowledgement;
 import io.ringfence.protocol.internal.effects.DeadLetter;
@@ -120,6 +121,10 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
         return effects.acknowledged()
                 .map(Acknowledgement::outbox)
                 .filter(name -> Envelope.holdsCommands(name) && !Envelope.isToPartition(name))
+                .filter(
+                        name ->
+                                !name.startsWith(Streams.KEPT)
+                                        && !name.startsWith(OutboxStatus.TABLE))
                 .isPresent();
     }
 

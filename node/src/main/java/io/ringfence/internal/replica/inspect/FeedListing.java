@@ -41,7 +41,8 @@ record FeedListing(EntryJson json, FeedReader reader, String name, FeedConsumer 
                 rest,
                 each -> {
                     read.add(cursor(each.id()));
-                    return json.of(name, each.event());
+                    // The name of a retention has a dot, like that of an outbox of messages.
+                    return json.of(name.replace(".", ""), each.event());
                 },
                 n -> n < read.size() ? read.get((int) n) : read.get(read.size() - 1) + 1);
     }
