@@ -2,7 +2,7 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.internal.replica.group.FeedCommands;
+import io.ringfence.internal.replica.delivery.DeliveryRun;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.internal.effects.Envelope;
 import java.util.HashSet;
@@ -109,7 +109,7 @@ final class PartitionsHealth {
                     "see ringfence outbox list" + firstHeld);
         } else if (outbox.stopped().isPresent() && messages) {
             add("Sent messages have a gap", place, "accept it with ringfence outbox accept --all");
-        } else if (outbox.stopped().equals(Optional.of(FeedCommands.REWOUND))) {
+        } else if (outbox.stopped().equals(Optional.of(DeliveryRun.REWOUND))) {
             add(
                     "The consumer " + name + " was rewound",
                     place,

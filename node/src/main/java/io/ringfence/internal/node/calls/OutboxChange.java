@@ -5,7 +5,7 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.node.calls.OperatorCall.Action;
-import io.ringfence.internal.replica.group.FeedCommands;
+import io.ringfence.internal.replica.delivery.DeliveryRun;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import java.util.List;
@@ -59,7 +59,7 @@ public record OutboxChange(Action action, Optional<String> outbox) {
             // The read model of a rewound consumer has to be emptied first, so it needs its name.
             boolean resumes =
                     each.stopped()
-                            .filter(why -> outbox.isPresent() || !why.equals(FeedCommands.REWOUND))
+                            .filter(why -> outbox.isPresent() || !why.equals(DeliveryRun.REWOUND))
                             .isPresent();
             long stops = resumes ? 1 : 0;
             work.put(each.name(), action == Action.ACCEPT ? stops : each.deadLetters());

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * stop at a gap. One thread makes the decisions of a run. Any thread may post a result to it.
  */
 public final class DeliveryRun {
+    /** The cause of a stop that an operator has asked for. */
+    public static final String REWOUND = "rewound";
+
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryRun.class);
 
     private final GroupContext shared;
@@ -68,7 +71,11 @@ public final class DeliveryRun {
      */
     public void stop(String outbox, int failures, String why, String kind) {
         String advice = why + ", run: ringfence outbox accept " + outbox;
-        LOG.error("the outbox {} of group {} has stopped: {}", outbox, shared.group(), advice);
+        if (kind.equals(REWOUND)) {
+            LOG.warn("the outbox {} of group {} has stopped: {}", outbox, shared.group(), advice);
+        } else {
+            LOG.error("the outbox {} of group {} has stopped: {}", outbox, shared.group(), advice);
+        }
         effects.stopped(outbox, failures, advice, kind);
     }
 

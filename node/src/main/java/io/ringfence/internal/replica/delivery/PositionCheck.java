@@ -98,7 +98,7 @@ record PositionCheck(
         if (!isFenced(stored)) return stored;
         throw new Mismatch(
                 stored,
-                "rewound",
+                DeliveryRun.REWOUND,
                 "the consumer was rewound, or removed and added again. Remove from the read model"
                         + " what the repeated events have written. To write those events again");
     }

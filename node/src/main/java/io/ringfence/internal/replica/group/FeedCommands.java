@@ -5,6 +5,7 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.replica.context.GroupContext;
+import io.ringfence.internal.replica.delivery.DeliveryRun;
 import io.ringfence.internal.replica.entity.levels.FeedRecord;
 import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.internal.replica.feed.FeedTimes;
@@ -32,9 +33,6 @@ import java.util.concurrent.TimeUnit;
  * disk.
  */
 public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline end) {
-
-    /** The value of {@link OutboxStatus#stopped} after a rewind. */
-    public static final String REWOUND = "rewound";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -121,7 +119,8 @@ public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline e
     }
 
     private boolean hasStopped(OutboxStatus outbox) {
-        return outbox.name().equals(name) && outbox.stopped().equals(Optional.of(REWOUND));
+        return outbox.name().equals(name)
+                && outbox.stopped().equals(Optional.of(DeliveryRun.REWOUND));
     }
 
     /** For {@code kept.KIND}, shortens the retention to that of the leader's release. */
