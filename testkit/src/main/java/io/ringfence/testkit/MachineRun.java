@@ -113,7 +113,13 @@ public final class MachineRun<S, C, E, R> {
         EntityMachine machine = EntityMachine.of(List.of(kinds));
         var run = partitioned(machine, EntityRun.PARTITIONS);
         FeedDemand demand =
-                new FeedDemand(true, List.of(), List.of(), machine.kindTypes().keySet(), Set.of());
+                new FeedDemand(
+                        true,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        machine.kindTypes().keySet(),
+                        Set.of());
         run.partitions().forEach(each -> each.state = each.state.logging(false, demand));
         return new EntityRun(machine, run);
     }

@@ -34,6 +34,9 @@ public final class Feed {
     private final Index erasedAt;
     private final SortedMap<String, EventId> absent;
 
+    /** The highest position of a consumer. A stream with a later record has no drained consumer. */
+    private final EventId furthest;
+
     private Feed(
             List<FeedStream> streams,
             List<String> streamNames,
@@ -41,6 +44,27 @@ public final class Feed {
             int nextNumber,
             Index erasedAt,
             SortedMap<String, EventId> absent) {
+        this(
+                streams,
+                streamNames,
+                consumers,
+                nextNumber,
+                erasedAt,
+                absent,
+                consumers.values().stream()
+                        .map(FeedConsumer::position)
+                        .reduce(EventId.ZERO, EventId::max));
+    }
+
+    private Feed(
+            List<FeedStream> streams,
+            List<String> streamNames,
+            TreePMap<String, FeedConsumer> consumers,
+            int nextNumber,
+            Index erasedAt,
+            SortedMap<String, EventId> absent,
+            EventId furthest) {
+        this.furthest = furthest;
         this.absent = absent;
         this.streams = streams;
         this.streamNames = streamNames;
@@ -87,10 +111,7 @@ public final class Feed {
 
     /** Those subscriptions that would add a consumer or a stream, or lengthen a retention. */
     public List<Subscription> lacking(List<Subscription> declared) {
-        for (int i = 0; i < declared.size(); i++) {
-            if (lacks(declared.get(i))) return declared.stream().filter(this::lacks).toList();
-        }
-        return List.of();
+        return declared.stream().filter(this::lacks).toList();
     }
 
     public boolean lacks(Subscription wanted) {
@@ -153,15 +174,8 @@ public final class Feed {
         int at = 0;
         while (all[at].number() != append.stream()) at++;
         FeedStream before = all[at];
-        TreePMap<String, FeedConsumer> woken = consumers;
-        for (var each : consumers.entrySet()) {
-            FeedConsumer consumer = each.getValue();
-            if (before.hasAfter(consumer.position())) continue;
-            if (consumer.streams().contains(before.name()) && isDrained(consumer)) {
-                Index previous = EventId.before(entry).entry().index();
-                woken = woken.plus(each.getKey(), consumer.idleUpTo(previous));
-            }
-        }
+        TreePMap<String, FeedConsumer> woken =
+                before.hasAfter(furthest) ? consumers : woken(before, entry);
         all[at] =
                 new FeedStream(
                         before.name(),
@@ -170,7 +184,20 @@ public final class Feed {
                         new EventId(entry, append.records() - 1),
                         append.ordinal() + append.records(),
                         append.offset() + append.bytes());
-        return new Feed(List.of(all), streamNames, woken, nextNumber, erasedAt, absent);
+        return new Feed(List.of(all), streamNames, woken, nextNumber, erasedAt, absent, furthest);
+    }
+
+    /** The consumers after that entry has appended to the stream. */
+    private TreePMap<String, FeedConsumer> woken(FeedStream before, EntryId entry) {
+        TreePMap<String, FeedConsumer> woken = consumers;
+        for (var each : consumers.entrySet()) {
+            FeedConsumer consumer = each.getValue();
+            if (consumer.streams().contains(before.name()) && isDrained(consumer)) {
+                Index previous = EventId.before(entry).entry().index();
+                woken = woken.plus(each.getKey(), consumer.idleUpTo(previous));
+            }
+        }
+        return woken;
     }
 
     /** The feed after an entry with that acknowledgement. */

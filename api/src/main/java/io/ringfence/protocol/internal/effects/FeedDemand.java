@@ -13,6 +13,7 @@ import org.pcollections.TreePSet;
  *
  * @param isActive whether the group has a feed: it has entities, and the data format allows one
  * @param declared the subscriptions of the leader's node
+ * @param lacking those of them that the feed lacks
  * @param known the {@link Feed#streamNames} that this demand was computed from
  * @param events the kinds whose events have a stream
  * @param histories the kinds whose decisions have a stream
@@ -20,12 +21,14 @@ import org.pcollections.TreePSet;
 public record FeedDemand(
         boolean isActive,
         List<Subscription> declared,
+        List<Subscription> lacking,
         List<String> known,
         Set<String> events,
         Set<String> histories) {
     public static final FeedDemand NONE =
             new FeedDemand(
                     false,
+                    List.of(),
                     List.of(),
                     List.of(),
                     TreePSet.<String>empty(),
@@ -44,6 +47,7 @@ public record FeedDemand(
         return new FeedDemand(
                 true,
                 subscriptions,
+                feed.lacking(subscriptions),
                 names,
                 kinds(all, Streams::kindOfEvents),
                 kinds(all, Streams::kindOfHistory));

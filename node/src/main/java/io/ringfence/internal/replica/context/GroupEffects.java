@@ -62,6 +62,8 @@ public final class GroupEffects {
     private final Map<Object, Call> calls = new ConcurrentHashMap<>();
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<ExecutorService>> abandoned = new ConcurrentHashMap<>();
+    private final Signal changes = new Signal();
+    private final Signal positions = new Signal();
     private final AtomicLong attempts = new AtomicLong();
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
@@ -156,10 +158,12 @@ public final class GroupEffects {
         if (now.feed().streamNames() != before.streamNames()) {
             metrics.registerWaiting(now.feed().consumers().keySet(), handled);
         }
-        synchronized (this) {
-            applied = now;
-            notifyAll();
-        }
+        boolean moves =
+                now.outboxes() != applied.outboxes()
+                        || now.feed().consumers() != before.consumers();
+        applied = now;
+        changes.signal();
+        if (moves) positions.signal();
         if (now.feed() != before) backlogs.changed(at);
     }
 
@@ -266,15 +270,17 @@ public final class GroupEffects {
     }
 
     /** Waits for a condition on the applied events or on acceptances. Returns false on timeout. */
-    public synchronized boolean await(BooleanSupplier condition, Duration atMost)
+    public boolean await(BooleanSupplier condition, Duration atMost) throws InterruptedException {
+        return changes.await(condition, atMost);
+    }
+
+    /**
+     * Like {@link #await}, for a condition that the records behind a backlog do not change. So the
+     * writes do not wake a delivery whose receiver is down.
+     */
+    public boolean awaitPosition(BooleanSupplier condition, Duration atMost)
             throws InterruptedException {
-        long end = System.nanoTime() + atMost.toNanos();
-        while (!condition.getAsBoolean()) {
-            long left = end - System.nanoTime();
-            if (left <= 0) return false;
-            TimeUnit.NANOSECONDS.timedWait(this, left);
-        }
-        return true;
+        return positions.await(condition, atMost);
     }
 
     /** Records the last error, and the number of consecutive failures. A stop stays. */
@@ -302,7 +308,8 @@ public final class GroupEffects {
         Failure failure = failures.get(outbox);
         if (failure == null || failure.stopped().isEmpty()) return;
         accepted.add(outbox);
-        notifyAll();
+        changes.signal();
+        positions.signal();
     }
 
     public void unaccept(String outbox) {
@@ -329,8 +336,8 @@ public final class GroupEffects {
     }
 
     /** Makes {@link #await} check its condition again. */
-    public synchronized void wake() {
-        notifyAll();
+    public void wake() {
+        changes.signal();
     }
 
     public EffectsStatus status() {

@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -45,7 +44,7 @@ public final class PublishedState {
     private volatile Optional<View> replica = Optional.empty();
     private volatile AppliedSessions sessions = new AppliedSessions(Index.ZERO, Sessions.NONE, 0);
     private volatile Optional<AppliedState> state = Optional.empty();
-    private volatile boolean awaited;
+    private final Signal changes = new Signal();
     private volatile Candidates candidates = Candidates.NONE;
     private volatile ServingState serving = new ServingState.NotServing("no leader is known yet");
     private volatile Optional<LeaderState> leader = Optional.empty();
@@ -71,7 +70,7 @@ public final class PublishedState {
         replica = Optional.of(now);
         identity.read(now.state());
         noteServed();
-        wake();
+        changes.signal();
         if (halts) onHalt.run();
     }
 
@@ -102,15 +101,7 @@ public final class PublishedState {
 
     public void state(EntryId at, Object now, PendingEffects effects) {
         state = Optional.ofNullable(now).map(any -> new AppliedState(at, now, effects));
-        wake();
-    }
-
-    private void wake() {
-        if (!awaited) return;
-        synchronized (this) {
-            awaited = false;
-            notifyAll();
-        }
+        changes.signal();
     }
 
     /** Waits until the {@link #state()} has the entry at that index. Returns false on timeout. */
@@ -122,16 +113,8 @@ public final class PublishedState {
      * Waits for a condition on the {@link #state()} or the {@link #replica()}. Returns false on
      * timeout.
      */
-    public synchronized boolean await(BooleanSupplier condition, Duration atMost)
-            throws InterruptedException {
-        long endNanos = System.nanoTime() + atMost.toNanos();
-        while (true) {
-            awaited = true;
-            if (condition.getAsBoolean()) return true;
-            long leftNanos = endNanos - System.nanoTime();
-            if (leftNanos <= 0) return false;
-            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
-        }
+    public boolean await(BooleanSupplier condition, Duration atMost) throws InterruptedException {
+        return changes.await(condition, atMost);
     }
 
     /** The replica's log, if it has that applied entry, or a snapshot has replaced the entry. */

@@ -465,7 +465,8 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         positionChecked = false;
         positioned.orElseThrow().refused(mismatch.found);
         run.stop(outbox.name(), ++failures, mismatch.getMessage(), mismatch.kind);
-        effects.await(() -> effects.isAccepted(outbox.name()) || !waiting.isCurrent(), backoff());
+        effects.awaitPosition(
+                () -> effects.isAccepted(outbox.name()) || !waiting.isCurrent(), backoff());
     }
 
     private Duration backoff() {
@@ -485,7 +486,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 pause.toMillis(),
                 why.replaceAll("[\\p{Cc}\\v]", " "),
                 thrown);
-        if (effects.await(() -> over.getAsBoolean() || !waiting.isCurrent(), pause)
+        if (effects.awaitPosition(() -> over.getAsBoolean() || !waiting.isCurrent(), pause)
                 && positionChecked) succeeded();
     }
 

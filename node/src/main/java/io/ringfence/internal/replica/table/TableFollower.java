@@ -433,7 +433,7 @@ final class TableFollower<S> {
         String why = foreign.getMessage() + ". To replace its rows by this group's entities";
         run.stop(name, ++failures, why, foreign.kind);
         Duration pause = Duration.ofMillis(Backoff.DEFAULT.millisAfter(failures));
-        effects.await(() -> effects.isAccepted(name), pause);
+        effects.awaitPosition(() -> effects.isAccepted(name), pause);
     }
 
     private void failed(Throwable cause) throws InterruptedException {

@@ -51,7 +51,7 @@ public record FeedRules<S>(DecidingState<S> ahead) {
         FeedDemand demand = demand();
         if (!demand.isActive()) return content;
         List<String> outboxes = content.effects().outboxes();
-        List<Subscription> subscribed = feed().lacking(demand.declared());
+        List<Subscription> subscribed = demand.lacking();
         if (outboxes.isEmpty() && subscribed.isEmpty() && feed().streams().isEmpty()) {
             return content;
         }
