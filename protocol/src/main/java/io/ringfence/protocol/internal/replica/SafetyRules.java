@@ -48,7 +48,7 @@ import java.util.TreeSet;
  * The decisions that safety depends on, one method each. Mutation tests disable one at a time, and
  * the simulator must then find a violation. Only this package can override them.
  */
-public class SafetyRules extends TimerSafetyRules {
+public class SafetyRules extends OutboxSafetyRules {
     /** The production rules. */
     public static final SafetyRules ALL = new SafetyRules();
 
@@ -464,36 +464,6 @@ public class SafetyRules extends TimerSafetyRules {
     }
 
     /**
-     * Whether a decision waits while the messages to its receivers fill their limit. Only new work
-     * may: messages that wait for each other's room never drain (ADR 0069).
-     *
-     * @param accepted whether the decision is on a message, or on a handler's command
-     */
-    public boolean waitsForReceivers(boolean accepted) {
-        return !accepted;
-    }
-
-    /** A frozen partition takes messages, but no commands of clients (ADR 0076). */
-    public boolean heedsFreeze(boolean message) {
-        return !message;
-    }
-
-    /** An acknowledgement from before a rewind would skip what is to be read again (ADR 0092). */
-    public boolean ignoresAcknowledgement(boolean precedesRewind) {
-        return precedesRewind;
-    }
-
-    /** A handler's command is decided only for the first delivery of its event (ADR 0092). */
-    public boolean dropsCommand(boolean eventIsRepeated) {
-        return eventIsRepeated;
-    }
-
-    /** The error of a dead letter takes only the room that its outbox has (ADR 0065). */
-    public boolean shortensErrors() {
-        return true;
-    }
-
-    /**
      * How a full group counts the growth of a message. A message may use the heap up to the last
      * mark, because what fills the heap may be the messages themselves.
      */
@@ -507,11 +477,6 @@ public class SafetyRules extends TimerSafetyRules {
      */
     public Growth growthOfUpdateOnFullDisk() {
         return Growth.UNKNOWN;
-    }
-
-    /** No stored message passes one that it follows, so retries may arrive in any order. */
-    public boolean keepsHeld(boolean behindAnother) {
-        return behindAnother;
     }
 
     /** Its session executes a command once, and a rejection would claim that it never did. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.internal.partition.PartitionMutant;
 import io.ringfence.protocol.internal.replica.Mutant;
+import io.ringfence.protocol.internal.replica.OutboxSafetyRules;
 import io.ringfence.protocol.internal.replica.SafetyRules;
 import io.ringfence.protocol.internal.replica.SnapshotSafetyRules;
 import io.ringfence.protocol.internal.replica.TimerSafetyRules;
@@ -168,6 +169,7 @@ class MutantTest {
         }
         assertThat(switchedOff)
                 .containsAll(rules(SafetyRules.class))
+                .containsAll(rules(OutboxSafetyRules.class))
                 .containsAll(rules(TimerSafetyRules.class))
                 .containsAll(rules(SnapshotSafetyRules.class));
     }
