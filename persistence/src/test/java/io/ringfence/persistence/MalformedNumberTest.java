@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Corrupts each number of each sample in turn. Decoding must fail, and never use a default. */
 class MalformedNumberTest {
-    private static final Set<String> ANY_VALUE = Set.of("nonce", "entries_max", "bytes_max");
+    private static final Set<String> ANY_VALUE =
+            Set.of("nonce", "origin", "entries_max", "bytes_max");
 
     private static final Map<String, Message> RECORDS = new TreeMap<>();
 

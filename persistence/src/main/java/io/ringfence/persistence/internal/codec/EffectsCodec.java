@@ -108,7 +108,9 @@ public final class EffectsCodec {
                         .setPosition(upTo.position());
         if (a.written()) record.setWritten(true);
         a.detail().rewound().ifPresent(entry -> record.setRewound(proto(entry)));
-        a.detail().events().forEach(event -> record.addEvents(record("", event)));
+        for (OutboxEvent each : a.detail().events()) {
+            record.addEvents(record("", each).setOrigin(each.origin()));
+        }
         record.addAllEntities(a.detail().entities());
         if (selects) {
             record.getSelectionBuilder()
@@ -125,6 +127,7 @@ public final class EffectsCodec {
                 p.hasRewound()
                         ? Optional.of(entryId(true, p.getRewound(), "rewind"))
                         : Optional.empty();
+        p.getEventsList().forEach(each -> require(each.hasOrigin(), "origin of a taken event"));
         List<OutboxEvent> events = p.getEventsList().stream().map(EffectsCodec::event).toList();
         return withoutDetail(p)
                 .with(new Acknowledgement.Detail(rewound, events, p.getEntitiesList()));
@@ -133,10 +136,8 @@ public final class EffectsCodec {
     private static Acknowledgement withoutDetail(Proto.Acknowledgement p) {
         require(p.hasOutbox() && p.hasPosition(), "acknowledgement");
         EntryId entry = entryId(p.hasEntry(), p.getEntry(), "acknowledged entry");
-        if (!p.hasSelection()) {
-            return new Acknowledgement(
-                    p.getOutbox(), new EventId(entry, p.getPosition()), p.getWritten());
-        }
+        EventId upTo = new EventId(entry, p.getPosition());
+        if (!p.hasSelection()) return new Acknowledgement(p.getOutbox(), upTo, p.getWritten());
         Proto.Selection s = p.getSelection();
         require(s.hasKind() && s.hasPosition(), "selection");
         EventId event =

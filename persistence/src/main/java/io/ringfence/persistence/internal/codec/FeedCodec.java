@@ -2,6 +2,7 @@ package io.ringfence.persistence.internal.codec;
 
 import static io.ringfence.persistence.internal.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.internal.codec.ValueCodec.proto;
+import static io.ringfence.persistence.internal.codec.ValueCodec.require;
 
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.Index;
@@ -21,7 +22,8 @@ final class FeedCodec {
     private FeedCodec() {}
 
     static Proto.FeedChange record(FeedChange change) {
-        Proto.FeedChange.Builder record = Proto.FeedChange.newBuilder().setOrigin(change.origin());
+        Proto.FeedChange.Builder record = Proto.FeedChange.newBuilder();
+        if (!change.appended().isEmpty()) record.setOrigin(change.origin());
         for (FeedChange.Append each : change.appended()) {
             record.addAppendedBuilder()
                     .setStream(each.stream())
@@ -46,6 +48,7 @@ final class FeedCodec {
     }
 
     static FeedChange change(Proto.FeedChange p) {
+        require(p.hasOrigin() || p.getAppendedCount() == 0, "origin of the feed's records");
         return new FeedChange(
                 p.getSubscribedList().stream().map(FeedCodec::subscription).toList(),
                 p.hasAbsent()
@@ -61,6 +64,9 @@ final class FeedCodec {
     }
 
     private static FeedChange.Append append(Proto.FeedAppend p) {
+        require(
+                p.hasStream() && p.hasOrdinal() && p.hasOffset() && p.hasRecords() && p.hasBytes(),
+                "place of the feed's records");
         return new FeedChange.Append(
                 p.getStream(), p.getOrdinal(), p.getOffset(), p.getRecords(), p.getBytes());
     }
