@@ -316,6 +316,7 @@ public final class EffectsCodec {
         EventId id =
                 new EventId(entryId(p.hasEntry(), p.getEntry(), "event's entry"), p.getPosition());
         long stampMillis = number(p.hasStampMillis(), p.getStampMillis(), "event's time");
+        if (stampMillis < 0) throw new IllegalArgumentException("the event's time is negative");
         Payload event = Payload.wrap(p.getEvent().toByteArray());
         Metadata metadata = Metadata.ofPairs(p.getMetadataList());
         if (!p.hasFirst()) return new OutboxEvent(id, stampMillis, event, p.getOrigin(), metadata);
