@@ -21,6 +21,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Ledger;
 import io.ringfence.entities.Shop;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.EntityQuery;
@@ -479,10 +480,12 @@ class StateTableTest {
         add(slow);
         assertThat(slow.await("busy", write("busy", "new"), TIMEOUT)).isTrue();
         EntryId unchanged = submit(new Touch("idle"), Map.of());
+        // The acknowledgement of a history may follow that entry.
         String reached =
-                "SELECT name FROM ringfence_table_position WHERE table_name = 'slow' AND"
-                        + " (position->'progress'->>'index')::bigint = ";
-        await(() -> assertThat(model.strings(reached + unchanged.index())).isNotEmpty());
+                ("SELECT name FROM ringfence_table_position WHERE name = 'slow/%s' AND"
+                                + " (position->'progress'->>'index')::bigint >= %s")
+                        .formatted(Partition.of("page/idle", 2), unchanged.index());
+        await(() -> assertThat(model.strings(reached)).isNotEmpty());
         assertThat(slow.await("idle", unchanged, Duration.ZERO)).isFalse();
 
         model.execute("ALTER TABLE slow DROP CONSTRAINT no_refill");
