@@ -63,7 +63,9 @@ public final class LedgerNode {
     }
 
     private static Optional<Command> deliver(Published<Ledger.Event> credit) throws IOException {
-        System.out.println("attempted " + credit);
+        // The record's own text differs between builds.
+        List<?> parts = List.of(credit.key(), credit.time(), credit.event(), credit.metadata());
+        System.out.println("attempted " + parts);
         if (!Boolean.getBoolean(REPAIRED)) throw new IOException("the receiver is broken");
         return Optional.empty();
     }
