@@ -213,6 +213,19 @@ public final class EntityRun {
         run.advance(time);
     }
 
+    /**
+     * Drops the large states that are kept decoded between commands, as a restart does, and reads
+     * every state from its JSON. Timers, messages, outboxes and sequence numbers stay. So do the
+     * instances of the kinds.
+     *
+     * @throws IllegalArgumentException if a state cannot be read
+     */
+    public EntityRun restart() {
+        machine.forgetDecodedStates();
+        for (Kind<?, ?, ?, ?> kind : machine.kinds().all()) states(kind);
+        return this;
+    }
+
     public Instant now() {
         return run.partitions().get(0).now();
     }

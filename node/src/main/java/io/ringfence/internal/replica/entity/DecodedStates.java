@@ -86,6 +86,11 @@ public final class DecodedStates implements NodeHeap.Borrower {
         evict();
     }
 
+    synchronized void clear() {
+        slots.clear();
+        bytes = 0;
+    }
+
     /** A single state may always borrow, so that one hot entity stays quick. */
     private void evict() {
         if (bytes <= limitBytes) return;

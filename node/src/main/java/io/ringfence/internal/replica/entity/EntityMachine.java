@@ -114,6 +114,11 @@ public final class EntityMachine
         return new EntityMachine(kinds, logsAllEvents, revisions, expectsHistory, cache);
     }
 
+    /** Makes the next use of each state decode its JSON, as after a restart. */
+    public void forgetDecodedStates() {
+        decoded.clear();
+    }
+
     public boolean expectsHistory() {
         return expectsHistory;
     }
