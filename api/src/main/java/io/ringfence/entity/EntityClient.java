@@ -2,6 +2,7 @@ package io.ringfence.entity;
 
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
+import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
 import io.ringfence.api.Consistency;
@@ -188,6 +189,23 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
      * consumer.
      */
     Source<Change<S>, NotUsed> watch(String key);
+
+    /**
+     * Imports entities without calling {@link Entity#decide}, so no event is published. An element
+     * creates its entity. It replaces the state and all timers of an existing one only if its
+     * sequence number is above the entity's count of events. So an import can be repeated, and no
+     * element undoes a later one, or a command's events.
+     *
+     * <p>The flow slows down while others write, and retries through failovers and overload. It
+     * emits its totals every second, and once more when all elements are durable. It encodes a
+     * state as it takes the element, and holds about 8 MiB of JSON.
+     *
+     * <p>The flow fails with the key and the reason: with {@link IllegalArgumentException} if it
+     * cannot encode an element, and with {@link IllegalStateException} caused by {@link
+     * io.ringfence.api.NotDone} if the group rejects one, is full, or applies none for a minute.
+     * After a failure or a cancellation, any element beyond the last totals may still be applied.
+     */
+    Flow<ImportedEntity<S>, ImportProgress, NotUsed> importFlow();
 
     /**
      * This client as an actor, for {@code ask} and for other actors of this JVM. On a host, the

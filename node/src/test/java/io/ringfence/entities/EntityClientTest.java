@@ -11,6 +11,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -34,6 +35,8 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.EntityMessage;
 import io.ringfence.entity.EntityResult;
+import io.ringfence.entity.ImportProgress;
+import io.ringfence.entity.ImportedEntity;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
@@ -44,6 +47,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +62,7 @@ import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -461,6 +466,26 @@ class EntityClientTest {
                 .containsExactly(1L, 1L);
     }
 
+    private static <S> ImportProgress imported(
+            EntityClient<S, ?, ?> client, List<ImportedEntity<S>> all) {
+        return join(Source.from(all).via(client.importFlow()).runWith(Sink.last(), host.system()));
+    }
+
+    @Test
+    void anImportKeepsTheLatestElementOfAKeyAndUndoesNoWrite() {
+        var all =
+                LongStream.range(0, 1_200)
+                        .mapToObj(n -> ImportedEntity.of("in/" + n / 2, n).withSequence(n % 2))
+                        .toList();
+        assertThat(imported(stock, List.of())).isEqualTo(new ImportProgress(0, 0));
+        assertThat(imported(stock, all)).isEqualTo(new ImportProgress(1_200, 0));
+        assertThat(done(stock.submit(new Stock.Add("in/3", 100), TIMEOUT))).isEqualTo(107);
+
+        assertThat(imported(stock, all.subList(0, 9))).isEqualTo(new ImportProgress(0, 9));
+        assertThat(done(stock.state("in/3", TIMEOUT))).isEqualTo(107);
+        assertThat(done(stock.count("in/", TIMEOUT))).isEqualTo(600);
+    }
+
     @Test
     void aServiceHasOneClientForAKindWhoseWaitsEndWithIt() {
         Config config =
@@ -476,6 +501,11 @@ class EntityClientTest {
             Order.Place place = new Order.Place("remote", "tea", 1);
             endless = client.submitAndAwait(place, Duration.ofDays(1), any -> false);
             assertThat(done(client.submitAndAwait(place, TIMEOUT, is(Status.FILLED))).article())
+                    .isEqualTo("tea");
+            var due = ImportedEntity.of("due", new Order.State(Status.PLACED, "tea"));
+            assertThat(imported(client, List.of(due.withTimer("expiry", Instant.EPOCH))))
+                    .isEqualTo(new ImportProgress(1, 0));
+            assertThat(done(client.await("due", TIMEOUT, is(Status.EXPIRED))).article())
                     .isEqualTo("tea");
             // A repeated order only replies.
             assertThat(done(client.queryIfExists(place, TIMEOUT))).contains(Status.FILLED);

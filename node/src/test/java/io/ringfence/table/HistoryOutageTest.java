@@ -16,6 +16,7 @@ import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.table.StateTableTest.Page;
@@ -129,7 +130,7 @@ class HistoryOutageTest {
     private static Repair imported(int n) {
         String json = "{\"text\":\"old\",\"writes\":1}";
         var state = Optional.of(new GivenState(json, 1, false));
-        return new Repair.Import("page/i" + n, state, Optional.empty(), false, "", 0);
+        return new Repair.Import("page/i" + n, state, Optional.empty(), Replaces.NEVER, "", 0);
     }
 
     private void theIdleTableAcknowledgesAll() {

@@ -21,6 +21,7 @@ import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.entity.internal.WholeState;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.table.Rows;
@@ -92,7 +93,7 @@ public final class EntityChangeGroup implements AutoCloseable {
         int revision = kind.states().last();
         byte[] stored = kind.states().write(id, entity.state(state), revision);
         GivenState given = new GivenState(WholeState.of(kind, id, stored).json(), revision, true);
-        return new Repair.Import(id, Optional.of(given), Optional.empty(), true, "", 0);
+        return new Repair.Import(id, Optional.of(given), Optional.empty(), Replaces.ALWAYS, "", 0);
     }
 
     /** A group that has never had the earlier release has stored none of its defaults. */

@@ -26,8 +26,22 @@ public sealed interface Repair {
      */
     record Erase(String id) implements Repair {}
 
+    /** When an import replaces an existing entity. */
+    enum Replaces {
+        NEVER("i"),
+        ALWAYS("o"),
+        /** If its sequence is above the entity's count of events, which a deletion may leave. */
+        IF_LATER("l");
+
+        private final String code;
+
+        Replaces(String code) {
+            this.code = code;
+        }
+    }
+
     /**
-     * Leaves an existing entity as it is, unless it {@code replaces}.
+     * Creates an entity, or {@code replaces} it.
      *
      * @param state empty for an entity that has only timers
      * @param timers their times by name; empty if the entity keeps its timers
@@ -38,7 +52,7 @@ public sealed interface Repair {
             String id,
             Optional<GivenState> state,
             Optional<SortedMap<String, Long>> timers,
-            boolean replaces,
+            Replaces replaces,
             String digest,
             long sequence)
             implements Repair {}
@@ -57,7 +71,7 @@ public sealed interface Repair {
         byte[] sequence = Frames.bytes(Long.toString(c.sequence()));
         List<byte[]> more =
                 c.timers().map(all -> List.of(sequence, encoded(all))).orElse(List.of(sequence));
-        return join(c.replaces() ? "o" : "i", c.digest(), c.state(), more);
+        return join(c.replaces().code, c.digest(), c.state(), more);
     }
 
     private byte[] join(String code, String digest, Optional<GivenState> state, List<byte[]> more) {
@@ -89,12 +103,16 @@ public sealed interface Repair {
             case "R", "r" -> new Replace(id, state(parts).orElseThrow(), digest);
             case "D" -> new Delete(id, digest);
             case "e" -> new Erase(id);
-            case "I", "i" ->
-                    new Import(id, state(parts), timers(parts), false, digest, sequence(parts));
-            case "O", "o" ->
-                    new Import(id, state(parts), timers(parts), true, digest, sequence(parts));
+            case "I", "i" -> imported(id, parts, Replaces.NEVER, digest);
+            case "O", "o" -> imported(id, parts, Replaces.ALWAYS, digest);
+            case "l" -> imported(id, parts, Replaces.IF_LATER, digest);
             default -> throw AwaitsUpgrade.ofUnknown("this repair of an entity", null);
         };
+    }
+
+    private static Import imported(
+            String id, List<byte[]> parts, Replaces replaces, String digest) {
+        return new Import(id, state(parts), timers(parts), replaces, digest, sequence(parts));
     }
 
     private static Optional<GivenState> state(List<byte[]> parts) {

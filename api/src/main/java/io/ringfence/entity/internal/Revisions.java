@@ -112,6 +112,16 @@ public final class Revisions<S> {
         migrated(id, revision, parse(given, revision));
     }
 
+    /**
+     * A client's state with all fields, which so means the same with any defaults. Throws unless it
+     * is read back as the leader reads it.
+     */
+    public GivenState given(S state) {
+        GivenState given = new GivenState(Frames.text(withAllFields(state)), last(), true);
+        Difference.require(state, parse(given, last()));
+        return given;
+    }
+
     /** An operator's JSON as the group stores it in its revision. Fails like {@link #check}. */
     public RevisedJson stored(String id, GivenState given) {
         int revision = revisionOf(given);

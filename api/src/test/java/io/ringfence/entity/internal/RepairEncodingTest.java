@@ -2,6 +2,7 @@ package io.ringfence.entity.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.entity.internal.encoding.Frames;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +23,9 @@ class RepairEncodingTest {
         Optional<SortedMap<String, Long>> timers = Optional.of(new TreeMap<>(Map.of("fee", 5L)));
         Repair[] repairs = {
             new Repair.Replace(ID, state, DIGEST),
-            new Repair.Import(ID, Optional.of(state), Optional.empty(), false, "", 0),
-            new Repair.Import(ID, Optional.of(state), timers, true, DIGEST, 300)
+            new Repair.Import(ID, Optional.of(state), Optional.empty(), Replaces.NEVER, "", 0),
+            new Repair.Import(ID, Optional.of(state), timers, Replaces.ALWAYS, DIGEST, 300),
+            new Repair.Import(ID, Optional.of(state), timers, Replaces.IF_LATER, "", 300)
         };
 
         for (Repair repair : repairs) {
@@ -40,7 +42,13 @@ class RepairEncodingTest {
         assertThat(fromEarlierNode("R", DIGEST)).isEqualTo(new Repair.Replace(ID, unnamed, DIGEST));
         assertThat(fromEarlierNode("O", ""))
                 .isEqualTo(
-                        new Repair.Import(ID, Optional.of(unnamed), Optional.empty(), true, "", 0));
+                        new Repair.Import(
+                                ID,
+                                Optional.of(unnamed),
+                                Optional.empty(),
+                                Replaces.ALWAYS,
+                                "",
+                                0));
     }
 
     private static Repair fromEarlierNode(String code, String digest) {

@@ -4,6 +4,7 @@ import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
+import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
@@ -18,6 +19,8 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.EntityMessage;
 import io.ringfence.entity.EntityResult;
+import io.ringfence.entity.ImportProgress;
+import io.ringfence.entity.ImportedEntity;
 import io.ringfence.entity.internal.Awaited;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.IfExists;
@@ -50,6 +53,7 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
     private final Kind<S, C, ?, R> kind;
     private final PartitionedClient<Object, EntityReply> partitions;
     private final Supplier<ActorSystem<?>> system;
+    private final BooleanSupplier stopped;
     private final SharedPolls polls;
     private final KindScans<S> scans;
     private final int waitsMax;
@@ -71,6 +75,7 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
         this.kind = kind;
         this.partitions = partitions;
         this.system = system;
+        this.stopped = stopped;
         this.polls = new SharedPolls(partitions, new Callbacks(group), stopped);
         this.scans =
                 new KindScans<>(
@@ -220,6 +225,11 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
         } catch (IllegalArgumentException e) {
             return Source.failed(new WatchEnded(invalidKey(e)));
         }
+    }
+
+    @Override
+    public Flow<ImportedEntity<S>, ImportProgress, NotUsed> importFlow() {
+        return ImportFlow.of(kind, partitions, stopped);
     }
 
     /** Starts a request that counts towards the limit of waits until it has its outcome. */

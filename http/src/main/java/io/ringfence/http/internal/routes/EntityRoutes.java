@@ -2,7 +2,6 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.PartitionedClient;
-import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.entity.internal.EntityQuery.Scan.Form;
@@ -11,6 +10,7 @@ import io.ringfence.entity.internal.EntityReply.Page;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.client.Importer;
 import io.ringfence.entity.internal.client.MergedPages;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.http.internal.message.Json;
@@ -24,7 +24,6 @@ import io.ringfence.http.internal.server.HttpSettings;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
-import io.ringfence.internal.replica.entity.Importer;
 import io.ringfence.internal.replica.entity.LineDigest;
 import io.ringfence.protocol.Rejection;
 import java.io.ByteArrayOutputStream;
@@ -35,10 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** {@code /v1/entities}: exports, imports, replaces and deletes the entities of a kind. */
@@ -60,14 +56,7 @@ public final class EntityRoutes {
     private final Semaphore batches = new Semaphore(BATCHES_MAX);
 
     /** Imports take turns, so that two of them load the group no more than one. */
-    private final Executor importThread =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    10,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    new DaemonThreads("ringfence-import"));
+    private final Executor importThread = Importer.newThread();
 
     @SuppressWarnings("unchecked") // only a group of entities gets the routes, and has these types
     public EntityRoutes(HttpSettings settings, HostedPartitions<?, ?> hosted) {

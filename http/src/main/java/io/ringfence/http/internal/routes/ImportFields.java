@@ -9,6 +9,7 @@ import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.LineDigest;
 import java.io.IOException;
@@ -80,8 +81,8 @@ final class ImportFields {
         Optional<GivenState> given = state.map(json -> new GivenState(json, revision, !asStored));
         given.ifPresent(one -> options.kind().states().check(id, one));
         boolean guarded = options.replaces() && !options.forces();
-        return new Repair.Import(
-                id, given, timers, options.replaces(), guarded ? digest : "", sequence);
+        Replaces replaces = options.replaces() ? Replaces.ALWAYS : Replaces.NEVER;
+        return new Repair.Import(id, given, timers, replaces, guarded ? digest : "", sequence);
     }
 
     /** Databases export an id as a number. */

@@ -5,6 +5,7 @@ import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.EntityReply.Repaired;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.entity.internal.RevisedJson;
 import io.ringfence.entity.internal.WholeState;
 import io.ringfence.entity.internal.encoding.Frames;
@@ -39,11 +40,9 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
     /** What equals the entity is no change, so a repeated import reaches no watch or history. */
     private Decision<EntityEvent, EntityReply> decideImport(Repair.Import line) {
         boolean hasState = stored().state().length > 0;
-        if (!line.replaces() && (line.timers().isPresent() ? stored().exists() : hasState)) {
-            return Decision.reply(Repaired.UNCHANGED);
-        }
+        if (keepsEntity(line, hasState)) return Decision.reply(Repaired.UNCHANGED);
         Optional<LineDigest> digest =
-                LineDigest.parse(line.digest()).filter(any -> line.replaces());
+                LineDigest.parse(line.digest()).filter(any -> line.replaces() == Replaces.ALWAYS);
         if (digest.isPresent() && !stored().exists()) return Decision.reply(Repaired.GONE);
         if (line.state().isEmpty() && hasState) return Decision.reply(Repaired.STALE);
         Optional<RevisedJson> state =
@@ -64,6 +63,16 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
         }
         timers.ifPresent(this::replaceTimers);
         return store(state);
+    }
+
+    private boolean keepsEntity(Repair.Import line, boolean hasState) {
+        return switch (line.replaces()) {
+            case NEVER -> line.timers().isPresent() ? stored().exists() : hasState;
+            case ALWAYS -> false;
+            case IF_LATER ->
+                    line.sequence() <= stored().sequence()
+                            && (stored().exists() || stored().sequence() > 0);
+        };
     }
 
     private void raiseCount(long sequence) {

@@ -11,6 +11,7 @@ import io.ringfence.entity.Migration;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.protocol.EntryId;
@@ -165,7 +166,10 @@ class CanaryWritesTest {
         String json = "{\"first\":\"Eve\",\"last\":\"Roe\"}";
         var state = Optional.of(new GivenState(json, 2, true));
 
-        assertThat(entity.submit(new Repair.Import(ID, state, Optional.empty(), true, "", 0)))
+        assertThat(
+                        entity.submit(
+                                new Repair.Import(
+                                        ID, state, Optional.empty(), Replaces.ALWAYS, "", 0)))
                 .isEqualTo(new Named("Eve Roe", entity.previous.empty().fax()));
         assertThat(entity.submit(replacing("{\"name\":\"Ann Lee\"}", 1)).fax()).isNull();
     }

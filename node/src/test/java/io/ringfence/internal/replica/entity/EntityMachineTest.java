@@ -16,6 +16,7 @@ import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.EntityReply.Repaired;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.protocol.EntryId;
@@ -222,7 +223,7 @@ class EntityMachineTest {
         return StoredEntity.of(entities.get("notes/" + key)).sequence();
     }
 
-    private EntityReply imported(String key, boolean replaces, long sequence) {
+    private EntityReply imported(String key, Replaces replaces, long sequence) {
         var state = Optional.of(new GivenState("[]", 1, true));
         var line =
                 new Repair.Import("notes/" + key, state, Optional.empty(), replaces, "", sequence);
@@ -256,7 +257,7 @@ class EntityMachineTest {
         decide("a", Decision.schedule("t", LATER).reply(0));
         decide("a", notes.delete().reply(0));
         assertThat(numbers(decide("a", notes.delete().persist("z", 0)))).containsExactly(3L);
-        assertThat(imported("a", false, 1)).isEqualTo(Repaired.CHANGED);
+        assertThat(imported("a", Replaces.NEVER, 1)).isEqualTo(Repaired.CHANGED);
         submit(new Repair.Delete("notes/a", ""));
         assertThat(count("a")).isEqualTo(3);
 
@@ -267,15 +268,15 @@ class EntityMachineTest {
     @Test
     void anImportRaisesACountAndNeverLowersIt() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> imported("a", false, 255))
+                .isThrownBy(() -> imported("a", Replaces.NEVER, 255))
                 .withMessageContaining("data format 6");
         feed();
 
-        assertThat(imported("a", false, 254)).isEqualTo(Repaired.CHANGED);
-        assertThat(imported("a", false, 900)).isEqualTo(Repaired.UNCHANGED);
-        assertThat(imported("a", true, 7)).isEqualTo(Repaired.UNCHANGED);
+        assertThat(imported("a", Replaces.NEVER, 254)).isEqualTo(Repaired.CHANGED);
+        assertThat(imported("a", Replaces.NEVER, 900)).isEqualTo(Repaired.UNCHANGED);
+        assertThat(imported("a", Replaces.ALWAYS, 7)).isEqualTo(Repaired.UNCHANGED);
         EntityMap before = entities;
-        assertThat(imported("a", true, 256)).isEqualTo(Repaired.CHANGED);
+        assertThat(imported("a", Replaces.ALWAYS, 256)).isEqualTo(Repaired.CHANGED);
         assertThat(entities.growthBytes(before)).as("what a full disk rejects").isZero();
         assertThat(numbers(decide("a", Decision.persist("x", 0)))).containsExactly(257L);
         Scan scan = new Scan("notes", "", "", 10, 1, Scan.Form.EXPORT);

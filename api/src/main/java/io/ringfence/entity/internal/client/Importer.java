@@ -1,7 +1,8 @@
-package io.ringfence.internal.replica.entity;
+package io.ringfence.entity.internal.client;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.entity.internal.EntityReply;
@@ -17,9 +18,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Submits the batches of the imports into one group, at an {@link ImportPace}. Not thread-safe. */
+/** Submits batches of repairs to one group, at an {@link ImportPace}. Not thread-safe. */
 public final class Importer {
     /** A large state counts as one command for each this many characters. */
     private static final int COMMAND_CHARS = 512;
@@ -65,7 +70,7 @@ public final class Importer {
 
     /** Blocks until each command that it has submitted has its outcome. */
     public Result submit(
-            Iterator<Repair.Import> commands, Map<String, String> metadata, Deadline deadline) {
+            Iterator<? extends Repair> commands, Map<String, String> metadata, Deadline deadline) {
         if (paceEnd.isOver()) pace = new ImportPace(partitions, System.nanoTime());
         Batch batch = new Batch(commands, metadata, deadline);
         try {
@@ -75,20 +80,32 @@ public final class Importer {
         }
     }
 
-    private static int weight(Repair.Import command) {
-        int chars = command.state().map(state -> state.json().length()).orElse(0);
-        int timers = command.timers().map(Map::size).orElse(0);
+    /** The thread that {@link #submit} may block. It stops when it has no work. */
+    public static Executor newThread() {
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DaemonThreads("ringfence-import"));
+    }
+
+    static int weight(Repair command) {
+        if (!(command instanceof Repair.Import line)) return 1;
+        int chars = line.state().map(state -> state.json().length()).orElse(0);
+        int timers = line.timers().map(Map::size).orElse(0);
         return 1 + (chars + timers * TIMER_CHARS) / COMMAND_CHARS;
     }
 
     private final class Batch {
-        private final Iterator<Repair.Import> commands;
+        private final Iterator<? extends Repair> commands;
         private final Map<String, String> metadata;
         private final Deadline deadline;
         private final Queue<Sent> sent = new ArrayDeque<>();
         private final Set<String> ids = new HashSet<>();
         private final List<Skipped> skipped = new ArrayList<>();
-        private final Queue<Repair.Import> parsed = new ArrayDeque<>();
+        private final Queue<Repair> parsed = new ArrayDeque<>();
         private int parsedWeight;
         private volatile long lastOutcomeNanos;
         private int weight;
@@ -96,7 +113,10 @@ public final class Importer {
         private int changed;
         private Optional<Outcome<?>> failure = Optional.empty();
 
-        Batch(Iterator<Repair.Import> commands, Map<String, String> metadata, Deadline deadline) {
+        Batch(
+                Iterator<? extends Repair> commands,
+                Map<String, String> metadata,
+                Deadline deadline) {
             this.commands = commands;
             this.metadata = metadata;
             this.deadline = deadline;
@@ -136,7 +156,7 @@ public final class Importer {
 
         private void parseAhead(int window) {
             while (parsedWeight < window && commands.hasNext()) {
-                Repair.Import command = commands.next();
+                Repair command = commands.next();
                 parsed.add(command);
                 parsedWeight += weight(command);
             }
@@ -149,7 +169,7 @@ public final class Importer {
         }
 
         private void submitNext() {
-            Repair.Import command = parsed.remove();
+            Repair command = parsed.remove();
             int own = weight(command);
             parsedWeight -= own;
             // A retry could reverse two commands for one key.
@@ -172,6 +192,7 @@ public final class Importer {
                 pace.onEntry(
                         Partition.of(command.id(), partitions),
                         applied.at().index().value(),
+                        weight(command),
                         System.nanoTime());
             }
             return outcome;

@@ -1,4 +1,4 @@
-package io.ringfence.internal.replica.entity;
+package io.ringfence.entity.internal.client;
 
 import java.util.concurrent.TimeUnit;
 
@@ -42,7 +42,11 @@ final class ImportPace {
     /** The newest index of the import in each partition; 0 before the first. */
     private final long[] newest;
 
+    /** From then on, the samples show whether others write. */
+    private final long sampledNanos;
+
     private long sampleStartNanos;
+    private long appliedWeight;
 
     /** Too high while outcomes have overtaken each other, so only a sample's least value counts. */
     private long otherEntries;
@@ -58,15 +62,16 @@ final class ImportPace {
     /** The moving mean of the probes. */
     private double singleNanos;
 
-    /** It starts by yielding, because it knows nothing yet. */
     ImportPace(int partitions, long nowNanos) {
         this.newest = new long[partitions];
         this.sampleStartNanos = nowNanos;
-        this.yieldUntilNanos = nowNanos + 3 * SAMPLE_NANOS;
+        this.yieldUntilNanos = nowNanos;
+        this.sampledNanos = nowNanos + 3 * SAMPLE_NANOS;
     }
 
     /** One of the import's commands has that entry. */
-    synchronized void onEntry(int partition, long index, long nowNanos) {
+    synchronized void onEntry(int partition, long index, int weight, long nowNanos) {
+        appliedWeight += weight;
         if (nowNanos - sampleStartNanos > SAMPLE_NANOS) {
             sampleStartNanos = nowNanos;
             endSample(nowNanos);
@@ -83,7 +88,10 @@ final class ImportPace {
         leastOfSample = Long.MAX_VALUE;
     }
 
+    /** Never during the first window, so that a small import takes few commits. */
     synchronized boolean yields(long nowNanos) {
+        if (appliedWeight < WINDOW_ALONE) return false;
+        if (sampledNanos - nowNanos > 0) return otherEntries >= LIVE_ENTRIES;
         return yieldUntilNanos - nowNanos > 0;
     }
 

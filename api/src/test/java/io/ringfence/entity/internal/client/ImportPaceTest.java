@@ -1,4 +1,4 @@
-package io.ringfence.internal.replica.entity;
+package io.ringfence.entity.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,13 +17,22 @@ class ImportPaceTest {
         for (int i = 1; i <= millis; i++) {
             nowNanos += MILLI;
             indexes[i % 2] += i % otherEvery == 0 ? 2 : 1;
-            pace.onEntry(i % 2, indexes[i % 2], nowNanos);
+            pace.onEntry(i % 2, indexes[i % 2], 1, nowNanos);
         }
     }
 
     @Test
-    void itYieldsAtFirstAndWhileOthersWrite() {
+    void itYieldsRightAfterItsFirstWindowIfOthersWrite() {
+        run(100, 2);
+        assertThat(pace.yields(nowNanos)).isFalse();
+        pace.onEntry(0, ++indexes[0], ImportPace.WINDOW_ALONE, nowNanos);
         assertThat(pace.yields(nowNanos)).isTrue();
+    }
+
+    @Test
+    void itYieldsOnlyWhileOthersWrite() {
+        pace.onEntry(0, indexes[0], ImportPace.WINDOW_ALONE, nowNanos);
+        assertThat(pace.yields(nowNanos)).isFalse();
         run(1_000, 400);
         assertThat(pace.yields(nowNanos)).isFalse();
         run(750, 20);
@@ -36,10 +45,10 @@ class ImportPaceTest {
     @Test
     void outcomesThatOvertakeEachOtherAreNoOtherWrites() {
         for (int batch = 0; batch < 20; batch++) {
-            pace.onEntry(0, ++indexes[0], nowNanos);
+            pace.onEntry(0, ++indexes[0], 1, nowNanos);
             for (int i = 100; i > 0; i--) {
                 nowNanos += MILLI;
-                pace.onEntry(0, indexes[0] + i, nowNanos);
+                pace.onEntry(0, indexes[0] + i, 1, nowNanos);
             }
             indexes[0] += 100;
         }
