@@ -119,6 +119,14 @@ public interface Entity<S, C, E, R> {
         return Duration.ZERO;
     }
 
+    /**
+     * How long an idempotency key of this kind gets its first reply, from the first command on: see
+     * {@link EntityClient#submit(Object, String, Duration)}. A change applies to later keys.
+     */
+    default Duration idempotencyWindow() {
+        return Duration.ofDays(1);
+    }
+
     /** The JSON of the four types. Override it to add Jackson modules. */
     default JsonMapping json() {
         return JsonMapping.DEFAULT;

@@ -41,6 +41,26 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
     CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within);
 
     /**
+     * Submits a command that is applied once, however often and through whichever nodes it is
+     * submitted with this key. Within {@link Entity#idempotencyWindow}, a repeat gets the first
+     * reply, and another command to the same entity with this key is {@code Rejected(Failed)}.
+     *
+     * <p>A rejection is not remembered, and says nothing about the other calls with this key. The
+     * entry id of a repeat is later than that of the first command.
+     *
+     * @param idempotencyKey 1 to 255 characters. Each entity has its own keys
+     */
+    default CompletionStage<Outcome<R>> submit(C command, String idempotencyKey, Duration within) {
+        return submit(command, idempotencyKey, Map.of(), within);
+    }
+
+    /**
+     * Like {@link #submit(Object, String, Duration)}, with metadata, which may differ in a repeat.
+     */
+    CompletionStage<Outcome<R>> submit(
+            C command, String idempotencyKey, Map<String, String> metadata, Duration within);
+
+    /**
      * Runs a linearizable query: a command whose decision only replies. {@link Entity#decide} runs
      * on the node that has the state, so only the reply is sent, and nothing is written. The
      * outcome is {@code Rejected(Failed)} if {@code decide} throws, or returns events or effects.
@@ -155,6 +175,23 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
             Predicate<? super S> condition);
 
     /**
+     * Like {@link #submitAndAwait(Object, Duration, Predicate)}, with {@linkplain #submit(Object,
+     * String, Duration) an idempotency key}. A repeat starts with the entity's current state.
+     */
+    default CompletionStage<Outcome<S>> submitAndAwait(
+            C command, String idempotencyKey, Duration within, Predicate<? super S> condition) {
+        return submitAndAwait(command, idempotencyKey, Map.of(), within, condition);
+    }
+
+    /** Like {@link #submitAndAwait(Object, String, Duration, Predicate)}, with metadata. */
+    CompletionStage<Outcome<S>> submitAndAwait(
+            C command,
+            String idempotencyKey,
+            Map<String, String> metadata,
+            Duration within,
+            Predicate<? super S> condition);
+
+    /**
      * Like {@link #submitAndAwait(Object, Duration, Predicate)}, but the condition and the result
      * also get the command's reply. So a refusal can end the wait at once:
      *
@@ -170,6 +207,28 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
     /** Like {@link #submitAndAwaitWithReply(Object, Duration, BiPredicate)}, with metadata. */
     CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
             C command,
+            Map<String, String> metadata,
+            Duration within,
+            BiPredicate<? super R, ? super S> condition);
+
+    /**
+     * Like {@link #submitAndAwaitWithReply(Object, Duration, BiPredicate)}, with an idempotency
+     * key. A repeat gets the first reply, and starts with the entity's current state.
+     */
+    default CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
+            C command,
+            String idempotencyKey,
+            Duration within,
+            BiPredicate<? super R, ? super S> condition) {
+        return submitAndAwaitWithReply(command, idempotencyKey, Map.of(), within, condition);
+    }
+
+    /**
+     * Like {@link #submitAndAwaitWithReply(Object, String, Duration, BiPredicate)}, with metadata.
+     */
+    CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
+            C command,
+            String idempotencyKey,
             Map<String, String> metadata,
             Duration within,
             BiPredicate<? super R, ? super S> condition);

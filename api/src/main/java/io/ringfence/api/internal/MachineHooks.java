@@ -36,7 +36,7 @@ public interface MachineHooks<C> {
     }
 
     /** What the inspector shows of a command whose decision has no events. */
-    default String nameWithoutEvents(String type, C command) {
+    default String nameWithoutEvents(String type, C command, boolean rejected) {
         return type;
     }
 

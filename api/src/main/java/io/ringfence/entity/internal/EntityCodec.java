@@ -17,13 +17,15 @@ import java.util.List;
  * Writes a command or a reply as a JSON object whose only field is named like its kind, such as
  * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @},
  * an {@link Awaited} command is in {@code await:account}, and {@link IfExists} in {@code if
- * exists:account}. Each replica encodes a state for each write, so states are frames, which start
- * with the byte 1. A reply that comes with a state is a further frame, which earlier builds ignore.
- * A {@link Repair} is in a field whose name an earlier build reports as an unknown kind.
+ * exists:account}. An {@link Idempotent} command has {@code key HASH:} before its kind. Each
+ * replica encodes a state for each write, so states are frames, which start with the byte 1. A
+ * reply that comes with a state is a further frame, which earlier builds ignore. A {@link Repair}
+ * is in a field whose name an earlier build reports as an unknown kind.
  */
 final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> {
     private static final String QUERY = "@";
     private static final String AWAITED = "await:";
+    private static final String IDEMPOTENT = "key ";
     private static final String IF_EXISTS = "if exists:";
     private static final String REPAIR = "import or repair";
     private static final String LARGE_REPAIR = "large import or repair";
@@ -66,6 +68,9 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     }
 
     private byte[] ofKind(String prefix, Object command) {
+        if (command instanceof Idempotent once) {
+            return ofKind(prefix + IDEMPOTENT + once.hash() + ':', once.value());
+        }
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
         return object(prefix.concat(kind.name()), kind.encodeCommand(command));
     }
@@ -78,21 +83,27 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
             return Repair.of(Deflated.restore(field.json(), 2 * JsonSource.BYTES_MAX));
         }
         if (field.name().startsWith(AWAITED)) {
-            String kind = field.name().substring(AWAITED.length());
-            return new Awaited(kinds.named(kind).decodeCommand(field.json()));
+            return new Awaited(command(field.name().substring(AWAITED.length()), field.json()));
         }
         if (field.name().startsWith(IF_EXISTS)) {
             String kind = field.name().substring(IF_EXISTS.length());
             return new IfExists(kinds.named(kind).decodeCommand(field.json()));
         }
-        if (!field.name().equals(QUERY)) {
-            return kinds.named(field.name()).decodeCommand(field.json());
-        }
+        if (!field.name().equals(QUERY)) return command(field.name(), field.json());
         EntityQuery query = QUERIES.decode(field.json());
         // Throws for the kind of a later release, so that the rejection asks for an upgrade.
         if (query instanceof EntityQuery.Read read) kinds.ofId(read.id());
         if (query instanceof EntityQuery.Scan scan) kinds.named(scan.kind());
         return query;
+    }
+
+    private Object command(String name, byte[] json) {
+        if (!name.startsWith(IDEMPOTENT)) return kinds.named(name).decodeCommand(json);
+        int end = IDEMPOTENT.length() + Idempotent.HASH_CHARS;
+        if (name.indexOf(':') != end) throw malformed();
+        return new Idempotent(
+                kinds.named(name.substring(end + 1)).decodeCommand(json),
+                name.substring(IDEMPOTENT.length(), end));
     }
 
     /** Decodes nothing, because a replica asks this for each query. */

@@ -8,6 +8,7 @@ import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.protocol.Payload;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +40,18 @@ public final class Kinds {
                                 + ": give each its own name");
             }
         }
-        for (Kind<?, ?, ?, ?> kind : all) register(kind.commandClass());
+        for (Kind<?, ?, ?, ?> kind : all) {
+            requireWindow(kind);
+            register(kind.commandClass());
+        }
+    }
+
+    private static void requireWindow(Kind<?, ?, ?, ?> kind) {
+        Duration window = kind.entity().idempotencyWindow();
+        if (window != null && window.compareTo(Duration.ofMillis(1)) >= 0) return;
+        throw new IllegalArgumentException(
+                "the idempotencyWindow() of the kind %s is %s: return at least a millisecond"
+                        .formatted(kind.name(), window));
     }
 
     /** Throws {@link IllegalArgumentException} unless the kinds can be told apart. */
@@ -64,6 +76,7 @@ public final class Kinds {
     /** The id of the entity that a command, a query or an {@link EntityQuery.Read} is for. */
     public String key(Object command) {
         if (command instanceof Awaited awaited) return key(awaited.value());
+        if (command instanceof Idempotent once) return key(once.value());
         if (command instanceof IfExists asked) return key(asked.query());
         if (command instanceof Repair repair) return repair.id();
         return command instanceof EntityQuery.Read read ? read.id() : taking(command).idOf(command);

@@ -23,6 +23,7 @@ import io.ringfence.entity.ImportProgress;
 import io.ringfence.entity.ImportedEntity;
 import io.ringfence.entity.internal.Awaited;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.Idempotent;
 import io.ringfence.entity.internal.IfExists;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.EntityIds;
@@ -89,7 +90,31 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
     @Override
     public CompletionStage<Outcome<R>> submit(
             C command, Map<String, String> metadata, Duration within) {
-        return partitions.submit(command, metadata, within).thenApply(o -> o.map(this::value));
+        return send(command, metadata, within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<R>> submit(
+            C command, String idempotencyKey, Map<String, String> metadata, Duration within) {
+        return once(command, idempotencyKey, sent -> send(sent, metadata, within));
+    }
+
+    private CompletionStage<Outcome<R>> send(
+            Object sent, Map<String, String> metadata, Duration within) {
+        return partitions.submit(sent, metadata, within).thenApply(o -> o.map(this::value));
+    }
+
+    private <T> CompletionStage<Outcome<T>> once(
+            C command,
+            String idempotencyKey,
+            Function<Idempotent, CompletionStage<Outcome<T>>> request) {
+        Idempotent sent;
+        try {
+            sent = Idempotent.of(command, idempotencyKey);
+        } catch (IllegalArgumentException e) {
+            return Requester.rejected(new Rejection.BadRequest(e.getMessage()));
+        }
+        return request.apply(sent);
     }
 
     @SuppressWarnings("unchecked") // the kind of the command has decoded it
@@ -149,12 +174,34 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
             Map<String, String> metadata,
             Duration within,
             Predicate<? super S> condition) {
+        return sendAndAwait(command, command, metadata, within, condition);
+    }
+
+    @Override
+    public CompletionStage<Outcome<S>> submitAndAwait(
+            C command,
+            String idempotencyKey,
+            Map<String, String> metadata,
+            Duration within,
+            Predicate<? super S> condition) {
+        return once(
+                command,
+                idempotencyKey,
+                sent -> sendAndAwait(command, sent, metadata, within, condition));
+    }
+
+    private CompletionStage<Outcome<S>> sendAndAwait(
+            C command,
+            Object sent,
+            Map<String, String> metadata,
+            Duration within,
+            Predicate<? super S> condition) {
         return waiting(
                 () -> kind.entity().key(command),
                 feed -> {
                     Wait<S> wait = new Wait<>(feed, Deadline.after(within), condition);
                     return partitions
-                            .submit(new Awaited(command), metadata, within)
+                            .submit(new Awaited(sent), metadata, within)
                             .thenCompose(wait::afterCommand);
                 });
     }
@@ -165,13 +212,35 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
             Map<String, String> metadata,
             Duration within,
             BiPredicate<? super R, ? super S> condition) {
+        return sendAndAwaitWithReply(command, command, metadata, within, condition);
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
+            C command,
+            String idempotencyKey,
+            Map<String, String> metadata,
+            Duration within,
+            BiPredicate<? super R, ? super S> condition) {
+        return once(
+                command,
+                idempotencyKey,
+                sent -> sendAndAwaitWithReply(command, sent, metadata, within, condition));
+    }
+
+    private CompletionStage<Outcome<EntityResult<S, R>>> sendAndAwaitWithReply(
+            C command,
+            Object sent,
+            Map<String, String> metadata,
+            Duration within,
+            BiPredicate<? super R, ? super S> condition) {
         Objects.requireNonNull(condition, "condition");
         Deadline deadline = Deadline.after(within);
         return waiting(
                 () -> kind.entity().key(command),
                 feed ->
                         partitions
-                                .submit(new Awaited(command), metadata, within)
+                                .submit(new Awaited(sent), metadata, within)
                                 .thenCompose(
                                         outcome -> withReply(outcome, feed, deadline, condition)));
     }

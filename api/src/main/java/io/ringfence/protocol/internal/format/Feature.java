@@ -15,7 +15,9 @@ public enum Feature {
     /**
      * The outboxes and the histories of entities wait on disk, and events can be kept (ADR 0092).
      */
-    FEED(6);
+    FEED(6),
+    /** Entities remember idempotency keys, and a purge logs its time for them (ADR 0093). */
+    IDEMPOTENCY_KEYS(6);
 
     /** The oldest data format that a group runs in. An older log is replayed, and converted. */
     public static final int OLDEST_FORMAT = 5;

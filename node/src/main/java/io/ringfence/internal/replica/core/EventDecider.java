@@ -150,8 +150,8 @@ public record EventDecider<S, C>(
     }
 
     @Override
-    public S merged(S state) {
-        return shared.storage().merged(state);
+    public S purged(S state, long steadyMillis) {
+        return shared.storage().purged(state, steadyMillis, sizes.format());
     }
 
     @Override
@@ -199,7 +199,7 @@ public record EventDecider<S, C>(
         String type = ValueText.typeOf(command);
         if (!decision.events().isEmpty()) return type;
         try {
-            return machine.hooks().nameWithoutEvents(type, command);
+            return machine.hooks().nameWithoutEvents(type, command, decision.refusal().isPresent());
         } catch (Throwable e) {
             // The decision has failed in the same way, and reports it.
             return type;

@@ -315,7 +315,7 @@ public final class Machine<S, C, R> {
         if (entry.content() instanceof Content.SnapshotMarker c && c.purges()) {
             sessions = sessions.purged(c.purgesUpTo());
             changes.purge(c.purgesUpTo());
-            state = shared.storage().merged(state);
+            state = shared.storage().purged(state, entry.stampMillis() - stepsMillis, format);
         }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());

@@ -3,6 +3,7 @@ package io.ringfence.internal.replica.entity;
 import io.ringfence.api.EventCodec;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.entity.store.EventCount;
 import io.ringfence.internal.replica.entity.store.SideChanges;
@@ -46,7 +47,7 @@ public record EntityEvent(
 
     /** What the event does to the stored entity. */
     public enum Write {
-        /** A later event of the decision has the result. */
+        /** A later event of the decision has the result, or only an idempotency key is stored. */
         NONE('N'),
         /** Stores a new state. */
         PUT('P'),
@@ -121,19 +122,27 @@ public record EntityEvent(
         return decided.effects().fired().map(EntityIds::ownerOf);
     }
 
-    /** Whether the entry only moves a stored timer that has failed. */
-    public static boolean postpones(Content.Decided decided) {
-        return decided.effects().isEmpty()
-                && decided.events().size() == 1
-                && CODEC.decode(decided.events().get(0).toByteArray()).side.postpones();
+    /**
+     * Whether an entry with this first event is no decision of its entity, and is in no history.
+     */
+    public boolean isUpkeep(Content.Decided decided) {
+        boolean erasesKeys =
+                write == Write.NONE
+                        && side.remembered().filter(IdempotencyRecord::isMark).isPresent();
+        return decided.effects().isEmpty() && (side.postpones() || erasesKeys);
     }
 
     EntityMap applyTo(EntityMap entities) {
         if (write.isSplice()) return entities.spliced(id, new Splice(value), side);
         if (leavesCount) return entities.with(id, StoredEntity.left(sequence), side);
-        return write == Write.NONE
-                ? entities
-                : entities.with(id, write == Write.DELETE ? null : value, side);
+        if (write == Write.NONE) {
+            return side.remembered().map(added -> entities.with(id, added)).orElse(entities);
+        }
+        return entities.with(id, write == Write.DELETE ? null : value, side);
+    }
+
+    EntityEvent with(IdempotencyRecord added) {
+        return new EntityEvent(id, event, write, value, side.with(added), sequence, leavesCount);
     }
 
     /** The size of the resulting value. */

@@ -17,6 +17,7 @@ import io.ringfence.entity.internal.Addressed;
 import io.ringfence.entity.internal.Awaited;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.Idempotent;
 import io.ringfence.entity.internal.IfExists;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Kinds;
@@ -155,6 +156,11 @@ public final class EntityMachine
     public Decision<EntityEvent, EntityReply> decide(
             EntityMap entities, Context context, Object command) {
         if (command instanceof Awaited awaited) return decideAwaited(entities, context, awaited);
+        if (command instanceof Idempotent once) return decideOnce(entities, context, once);
+        if (command instanceof Repair.Erase erase) {
+            return new IdempotentDecision(entities, erase.id(), context.steadyMillis())
+                    .erasing(decideRepair(entities, erase));
+        }
         if (command instanceof Repair repair) return decideRepair(entities, repair);
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
         try (var entity = loaded(kind, kind.idOf(command), entities, true)) {
@@ -181,6 +187,13 @@ public final class EntityMachine
                 .decide(repair);
     }
 
+    private Decision<EntityEvent, EntityReply> decideOnce(
+            EntityMap entities, Context context, Idempotent command) {
+        Kind<?, ?, ?, ?> kind = kinds.taking(command.value());
+        return new IdempotentDecision(entities, kind.idOf(command.value()), context.steadyMillis())
+                .once(kind, command, () -> decide(entities, context, command.value()));
+    }
+
     private Decision<EntityEvent, EntityReply> decideAwaited(
             EntityMap entities, Context context, Awaited command) {
         Decision<EntityEvent, EntityReply> decision = decide(entities, context, command.value());
@@ -191,9 +204,10 @@ public final class EntityMachine
         return decision.effects().persistAll(decision.events(), both);
     }
 
-    /** Whether watches learn of the event. The others only store the names of timers. */
+    /** Whether watches learn of the event. The others only store timers, or an idempotency key. */
     private static boolean isChange(EntityEvent event) {
-        return event.write() != EntityEvent.Write.TIMERS
+        return event.write() != EntityEvent.Write.NONE
+                && event.write() != EntityEvent.Write.TIMERS
                 && event.write() != EntityEvent.Write.SPLICE_TIMERS;
     }
 
@@ -348,11 +362,14 @@ public final class EntityMachine
 
     /**
      * Only events name their entity, so the name gets a slash and the entity's id. A repeated
-     * import stays out of the histories, and a repeated erasure out of the log.
+     * import, erasure or idempotency key stays out of the histories.
      */
     @Override
-    public String nameWithoutEvents(String type, Object command) {
-        boolean unnamed = command instanceof Repair.Import || command instanceof Repair.Erase;
+    public String nameWithoutEvents(String type, Object command, boolean rejected) {
+        boolean unnamed =
+                command instanceof Repair.Import
+                        || command instanceof Repair.Erase
+                        || (!rejected && Idempotent.in(command).isPresent());
         return unnamed ? type : type + "/" + key(command);
     }
 

@@ -1,7 +1,9 @@
 package io.ringfence.internal.replica.entity;
 
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.entity.internal.Idempotent;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.store.EntityFiles;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.state.ReadAhead;
@@ -27,7 +29,12 @@ final class EntityReads<C> implements ReadAhead<C> {
     /** How many of the waiting requests, and how many timers, one batch covers. */
     private static final int WINDOW = 256;
 
-    private record Decoded<C>(C request, String id) {}
+    /** Has the key of an {@link IdempotencyRecord} if the request needs one besides its entity. */
+    private record Decoded<C>(C request, String id, Optional<String> recordKey) {
+        Stream<String> reads() {
+            return recordKey.isEmpty() ? Stream.of(id) : Stream.of(id, recordKey.get());
+        }
+    }
 
     private final EventSourcedMachine<?, C, ?, ?> machine;
     private final EntityFiles files;
@@ -111,7 +118,9 @@ final class EntityReads<C> implements ReadAhead<C> {
 
     @Override
     public boolean isLoaded(Object state, Payload request) {
-        return ofRequests.isLoaded((EntityMap) state, keyOf(request));
+        Optional<Decoded<C>> read = decoded(request);
+        return ofRequests.isLoaded((EntityMap) state, read.map(Decoded::id))
+                && ofRequests.isLoaded((EntityMap) state, read.flatMap(Decoded::recordKey));
     }
 
     @Override
@@ -156,13 +165,23 @@ final class EntityReads<C> implements ReadAhead<C> {
 
     @Override
     public Optional<String> keyOf(Payload request) {
+        return decoded(request).map(Decoded::id);
+    }
+
+    private Optional<Decoded<C>> decoded(Payload request) {
         Decoded<C> known = decoded.get(request);
-        if (known != null) return Optional.of(known.id());
+        if (known != null) return Optional.of(known);
         try {
             C read = machine.codec().decodeCommand(request.toByteArray());
             String id = machine.key(read);
-            decoded.put(request, new Decoded<>(read, id));
-            return Optional.of(id);
+            known =
+                    new Decoded<>(
+                            read,
+                            id,
+                            Idempotent.in(read)
+                                    .map(once -> IdempotencyRecord.keyOf(id, once.hash())));
+            decoded.put(request, known);
+            return Optional.of(known);
         } catch (Throwable e) {
             // The decision or the query fails in the same way, before it reads anything.
             return Optional.empty();
@@ -204,7 +223,9 @@ final class EntityReads<C> implements ReadAhead<C> {
         }
         ofRequests.load(
                 (EntityMap) state,
-                requests.limit(WINDOW).flatMap(each -> keyOf(each).stream()),
+                requests.limit(WINDOW)
+                        .flatMap(each -> decoded(each).stream())
+                        .flatMap(Decoded::reads),
                 onLoaded);
         ofTimers.load(
                 (EntityMap) state,

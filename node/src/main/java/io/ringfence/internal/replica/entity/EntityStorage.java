@@ -4,6 +4,7 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
 import io.ringfence.internal.replica.entity.store.EntityFiles;
@@ -29,6 +30,7 @@ import io.ringfence.protocol.internal.effects.Feed;
 import io.ringfence.protocol.internal.effects.FeedDemand;
 import io.ringfence.protocol.internal.effects.ScheduledTimer;
 import io.ringfence.protocol.internal.effects.TimerWindow;
+import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Growth;
 import io.ringfence.protocol.internal.message.Local;
@@ -153,6 +155,15 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     @Override
     public boolean isReadable(Object state) {
         return ((EntityMap) state).isReadable();
+    }
+
+    @Override
+    public <S> S purged(S state, long steadyMillis, int format) {
+        EntityMap entities = (EntityMap) state;
+        if (Feature.IDEMPOTENCY_KEYS.isActive(format)) {
+            entities = entities.with("", IdempotencyRecord.mark(steadyMillis));
+        }
+        return (S) entities.merged();
     }
 
     @Override

@@ -55,13 +55,13 @@ public final class FeedEntries {
                             + events.get(i).event().length
                             + content.metadata().sizeBytes() / 2;
         }
-        boolean postpones = content.effects().isEmpty() && first.side().postpones();
+
         return Optional.of(
                 new FeedRules.Source(
                         EntityIds.kind(first.id()),
                         first.hasEvent() ? events.size() : 0,
                         eventBytes,
-                        postpones ? 0 : decisionBytes(content)));
+                        first.isUpkeep(content) ? 0 : decisionBytes(content)));
     }
 
     private static int decisionBytes(Content.Decided content) {

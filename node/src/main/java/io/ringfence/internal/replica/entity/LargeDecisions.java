@@ -24,6 +24,7 @@ record LargeDecisions(Codec<?, ?> codec, SizeLimits limits, MachineHooks.LargeEn
             return checked(before, decided, "the decision", decided.sizeBytes(), 0);
         }
         EntityEvent last = last(decided);
+        if (last.write() == EntityEvent.Write.NONE) return entry(before, decided);
         if (last.removes()) return deletion(before, decided, last);
         int bytes = bytes(last);
         if (bytes > limits.entityBytes() && grows((EntityMap) before, last)) {

@@ -101,7 +101,12 @@ public interface StateStorage {
         return true;
     }
 
-    /** The state after a purge, and after its conversion from an old data format. */
+    /** The state after a purge at that steady time, in that data format. */
+    default <S> S purged(S state, long steadyMillis, int format) {
+        return state;
+    }
+
+    /** The state after its conversion from an old data format. */
     default <S> S merged(S state) {
         return state;
     }

@@ -60,7 +60,12 @@ record LoggedDecision(
         if (!(entry.content() instanceof Content.Decided decided)) return Optional.empty();
         // A held message is decided later, by an entry of its own.
         if (Envelope.heldFor(decided.metadata()).isPresent()) return Optional.empty();
-        if (EntityEvent.postpones(decided)) return Optional.empty();
+        if (decided.events().size() == 1
+                && EntityEvent.CODEC
+                        .decode(decided.events().get(0).toByteArray())
+                        .isUpkeep(decided)) {
+            return Optional.empty();
+        }
         return EntityEvent.deciderOf(decided).filter(id -> id.startsWith(prefix));
     }
 

@@ -104,7 +104,7 @@ public interface Decider<S> {
     }
 
     /** What the state is after a purge, as on the replicas. */
-    default S merged(S state) {
+    default S purged(S state, long steadyMillis) {
         return state;
     }
 

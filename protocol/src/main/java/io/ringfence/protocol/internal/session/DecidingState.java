@@ -424,7 +424,8 @@ public record DecidingState<S>(
             return with(state, sessions.close(c.session()));
         }
         if (entry.content() instanceof Content.SnapshotMarker c && c.purges()) {
-            return with(machine.merged(state), sessions.purged(c.purgesUpTo()));
+            return with(
+                    machine.purged(state, steadyMillis(entry)), sessions.purged(c.purgesUpTo()));
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
             return new DecidingState<>(

@@ -157,6 +157,15 @@ public final class Cursor {
         return id.toString();
     }
 
+    int valueLength() {
+        return end - valueAt;
+    }
+
+    /** The eight bytes at that position of the value. */
+    long valueLong(int position) {
+        return ByteBuffer.wrap(bytes).getLong(valueAt + position);
+    }
+
     public byte[] value() {
         return Arrays.copyOfRange(bytes, valueAt, end);
     }

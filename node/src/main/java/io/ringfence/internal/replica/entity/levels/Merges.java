@@ -24,6 +24,9 @@ public final class Merges {
     private final SegmentStore store;
     private final SegmentWriter writer;
 
+    /** Idempotency keys that have expired by this time are dropped. Only a step sets it. */
+    private long nowMillis = Long.MIN_VALUE;
+
     public Merges(Sizes sizes, SegmentStore store) {
         this.sizes = sizes;
         this.store = store;
@@ -33,7 +36,7 @@ public final class Merges {
     /** One level with those entries. */
     public SegmentLayout whole(long count, Run entries) {
         writer.at(count);
-        Level all = merge(entries, Level.EMPTY, true, Long.MAX_VALUE);
+        Level all = merge(IdempotencyRecord.purged(entries), Level.EMPTY, true, Long.MAX_VALUE);
         return new SegmentLayout(
                 count,
                 0,
@@ -96,9 +99,33 @@ public final class Merges {
         if (levels.isEmpty() || levels.get(0).bytes() > sizes.sweepBytes()) {
             levels.add(0, Level.EMPTY);
         }
+        nowMillis = lastWrittenMillis(levels);
         levels.set(0, merge(changes, levels.get(0), levels.size() == 1, Long.MAX_VALUE));
+        nowMillis = lastWrittenMillis(levels);
+        levels.replaceAll(this::withoutExpired);
         for (int upper = 0; upper + 1 < levels.size(); upper++) sweep(levels, upper);
+        nowMillis = Long.MIN_VALUE;
         levels.removeIf(level -> level.segments().isEmpty());
+    }
+
+    /** Steady time has passed this time, and all replicas have these levels. */
+    private static long lastWrittenMillis(List<Level> levels) {
+        return levels.stream()
+                .flatMap(level -> level.segments().stream())
+                .mapToLong(each -> each.times().writtenMillis())
+                .max()
+                .orElse(Long.MIN_VALUE);
+    }
+
+    /** No merge reaches the records of entities that get no further commands. */
+    private Level withoutExpired(Level level) {
+        return level.with(
+                level.segments().stream()
+                        .filter(
+                                each ->
+                                        !each.hasRecords()
+                                                || each.times().expiryMillis() > nowMillis)
+                        .toList());
     }
 
     /**
@@ -200,10 +227,13 @@ public final class Merges {
         /** A segment is cut only where half a segment is left, or where it is too large. */
         private void add(Cursor entry) {
             if (dropsDeletions && entry.isDeletion()) return;
-            int size = sizes.segmentBytes();
-            if (writer.bytes() >= size && writer.bytes() + unreadBytes >= size + size / 2) {
-                keep(List.of());
+            if (IdempotencyRecord.is(entry) && IdempotencyRecord.expiryMillis(entry) <= nowMillis) {
+                return;
             }
+            int size = sizes.segmentBytes();
+            boolean full =
+                    writer.bytes() >= size && writer.bytes() + unreadBytes >= size + size / 2;
+            if (full || writer.isEndedBy(entry)) keep(List.of());
             writer.add(entry);
         }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -20,6 +21,7 @@ import java.util.zip.Checksum;
  * @param checksum the CRC-32 of the pages in the high half, and the CRC-32C of the index, which has
  *     that of each page
  * @param first its least key. Do not change the array
+ * @param times stored only if it {@link #hasRecords}
  */
 public record Segment(
         long born,
@@ -29,8 +31,24 @@ public record Segment(
         int indexBytes,
         int entries,
         byte[] first,
-        byte[] last) {
+        byte[] last,
+        Times times) {
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /** The latest of each time among the {@link IdempotencyRecord}s of a segment. */
+    public record Times(long writtenMillis, long expiryMillis) {
+        static final Times NONE = new Times(Long.MIN_VALUE, Long.MIN_VALUE);
+    }
+
+    /** Whether its entries are {@link IdempotencyRecord}s. They share no segment with others. */
+    public boolean hasRecords() {
+        return IdempotencyRecord.isKey(first);
+    }
+
+    /** All of its entries. */
+    public Run read(SegmentSource source) {
+        return new LevelRun(source, List.of(this), null);
+    }
 
     static long checksum(CRC32 pages, int ofIndex) {
         return pages.getValue() << Integer.SIZE | Integer.toUnsignedLong(ofIndex);
@@ -79,18 +97,24 @@ public record Segment(
         out.writeInt(entries);
         Level.writeKey(out, first);
         Level.writeKey(out, last);
+        if (!hasRecords()) return;
+        out.writeLong(times.writtenMillis());
+        out.writeLong(times.expiryMillis());
     }
 
     static Segment read(ByteBuffer in) {
+        long born = in.getLong();
+        int number = in.getInt();
+        long checksum = in.getLong();
+        int pageBytes = in.getInt();
+        int indexBytes = in.getInt();
+        int entries = in.getInt();
+        byte[] first = Level.readKey(in);
+        byte[] last = Level.readKey(in);
+        Times times =
+                IdempotencyRecord.isKey(first) ? new Times(in.getLong(), in.getLong()) : Times.NONE;
         return new Segment(
-                in.getLong(),
-                in.getInt(),
-                in.getLong(),
-                in.getInt(),
-                in.getInt(),
-                in.getInt(),
-                Level.readKey(in),
-                Level.readKey(in));
+                born, number, checksum, pageBytes, indexBytes, entries, first, last, times);
     }
 
     @Override

@@ -26,6 +26,8 @@ final class SegmentWriter {
     private byte[] separator;
     private int bytes;
     private int entries;
+    private long writtenMillis;
+    private long expiryMillis;
 
     SegmentWriter(SegmentStore store) {
         this.store = store;
@@ -42,12 +44,19 @@ final class SegmentWriter {
         return bytes;
     }
 
+    /** Whether the entry has to start another segment: see {@link Segment#hasRecords}. */
+    boolean isEndedBy(Cursor entry) {
+        return bytes > 0 && IdempotencyRecord.is(entry) && !IdempotencyRecord.isKey(first);
+    }
+
     void add(Cursor entry) {
         int size = entry.size();
         if (bytes == 0) {
             index = new SegmentIndex.Builder();
             first = entry.key();
             separator = Level.START;
+            writtenMillis = Long.MIN_VALUE;
+            expiryMillis = Long.MIN_VALUE;
         } else if (end - pageAt + size > EntityPages.PAGE_BYTES) {
             byte[] last = endPage();
             byte[] key = entry.key();
@@ -62,6 +71,10 @@ final class SegmentWriter {
         end += size;
         bytes += size;
         entries++;
+        if (IdempotencyRecord.is(entry)) {
+            writtenMillis = Math.max(writtenMillis, IdempotencyRecord.writtenMillis(entry));
+            expiryMillis = Math.max(expiryMillis, IdempotencyRecord.expiryMillis(entry));
+        }
     }
 
     /** Returns the page's last key. */
@@ -92,7 +105,16 @@ final class SegmentWriter {
         store.append(rows, rows.length);
         long both = Segment.checksum(checksum, SegmentIndex.checksum(rows, 0, rows.length));
         Segment segment =
-                new Segment(otherBorn, otherNumber, both, bytes, rows.length, entries, first, last);
+                new Segment(
+                        otherBorn,
+                        otherNumber,
+                        both,
+                        bytes,
+                        rows.length,
+                        entries,
+                        first,
+                        last,
+                        new Segment.Times(writtenMillis, expiryMillis));
         store.seal(segment);
         checksum.reset();
         bytes = 0;

@@ -5,6 +5,7 @@ import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.levels.Cursor;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
 import io.ringfence.internal.replica.entity.levels.FeedRecord;
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.levels.MergedRuns;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.levels.Segment;
@@ -114,14 +115,17 @@ public final class EntityBackup {
                 stream -> layout.feed().after(stream, stream.floor(), source));
     }
 
-    /** The entities with the wanted ids, and their timers. No id is in two of the backups. */
+    private static String ownerOf(Cursor entry) {
+        if (StoredTimers.isTimer(entry)) return EntityIds.ownerOf(StoredTimers.timer(entry).key());
+        return IdempotencyRecord.is(entry) ? IdempotencyRecord.ownerOf(entry) : entry.id();
+    }
+
+    /**
+     * The entities with the wanted ids, their timers and their idempotency keys. No id is in two of
+     * the backups.
+     */
     public static Entries merge(List<Entries> backups, Predicate<String> wanted) {
-        Predicate<Cursor> owned =
-                each ->
-                        wanted.test(
-                                StoredTimers.isTimer(each)
-                                        ? EntityIds.ownerOf(StoredTimers.timer(each).key())
-                                        : each.id());
+        Predicate<Cursor> owned = each -> wanted.test(ownerOf(each));
         return new Entries(
                 backups.stream().mapToLong(Entries::count).max().orElse(0),
                 MergedRuns.of(backups.stream().map(each -> each.run().filter(owned)).toList()));

@@ -2,6 +2,7 @@ package io.ringfence.internal.replica.entity.store;
 
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.store.ChangeLog.Change;
 import io.ringfence.internal.replica.entity.store.SpliceChains.Stored;
@@ -19,8 +20,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The stored values of a partition's entities by id, and their timers: recent changes in the heap,
- * over the replica's current {@link EntityTable} (ADR 0009). A value is immutable and thread-safe.
+ * The stored values of a partition's entities by id, their timers and their idempotency keys:
+ * recent changes in the heap, over the replica's current {@link EntityTable} (ADR 0009). A value is
+ * immutable and thread-safe.
  *
  * <p>The changes are counted. The heap has those after some count, the floor. Every table whose
  * count lies between the floor and this value's count gives the same results. With any other table,
@@ -306,6 +308,16 @@ public final class EntityMap {
         return with(id, new Change(EntityPages.key(id), stored, side.freedBytes()), side);
     }
 
+    /** Stores only a record of that entity. A mark counts as the entity's deletion. */
+    public EntityMap with(String id, IdempotencyRecord added) {
+        return with(List.of(change(id, added)), added.isMark() ? id : null, timers);
+    }
+
+    private static Change change(String id, IdempotencyRecord added) {
+        return new Change(
+                EntityPages.key(IdempotencyRecord.keyOf(id, added.hash())), added.value(), 0);
+    }
+
     /** Only stores the splice. Throws {@link StateUnavailable} if it was made for another state. */
     public EntityMap spliced(String id, Splice splice, SideChanges side) {
         if (splice.count() != count) throw SpliceChains.wrongBase();
@@ -314,9 +326,12 @@ public final class EntityMap {
     }
 
     private EntityMap with(String id, Change change, SideChanges side) {
-        if (!side.hasTimers()) return with(List.of(change), id, timers);
-        List<Change> all = new ArrayList<>();
-        StoredTimers after = timers.after(side, all);
+        if (!side.hasTimers() && side.remembered().isEmpty()) {
+            return with(List.of(change), id, timers);
+        }
+        List<Change> all = new ArrayList<>(2);
+        StoredTimers after = side.hasTimers() ? timers.after(side, all) : timers;
+        side.remembered().ifPresent(added -> all.add(change(id, added)));
         all.add(change);
         return with(all, id, after);
     }
@@ -398,8 +413,8 @@ public final class EntityMap {
      * full disk reject no decision.
      */
     public long growthBytes(EntityMap before) {
-        if (count == before.count) return 0;
         String id = tally.id();
+        if (count == before.count || id == null) return 0;
         return (long) encodedBytes(id, find(id).bytesWithoutCount())
                 - encodedBytes(id, before.find(id).bytesWithoutCount());
     }
@@ -409,7 +424,9 @@ public final class EntityMap {
      */
     public boolean hasDeleted(EntityMap before) {
         // What a deletion leaves has the length of an empty state, besides the count.
-        return count != before.count && find(tally.id()).bytesWithoutCount() <= 1;
+        return count != before.count
+                && tally.id() != null
+                && find(tally.id()).bytesWithoutCount() <= 1;
     }
 
     public static int encodedBytes(String id, int valueBytes) {
@@ -451,7 +468,9 @@ public final class EntityMap {
         byte[] key = EntityPages.key(id);
         return scan(key.length == 0 || key[0] == 0 ? StoredTimers.END : key)
                 .withoutDeletions()
-                .stream(any -> true, each -> Map.entry(each.id(), each.value()))
+                .stream(
+                        each -> !IdempotencyRecord.is(each),
+                        each -> Map.entry(each.id(), each.value()))
                 .iterator();
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.internal.replica.entity.store;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
 import io.ringfence.internal.replica.entity.levels.FeedLayout;
 import io.ringfence.internal.replica.entity.levels.FeedRecord;
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.levels.Run;
 import io.ringfence.internal.replica.entity.levels.SegmentLayout;
 import io.ringfence.persistence.internal.snapshot.ChunkedSnapshot;
@@ -103,6 +104,7 @@ public final class EntityTable {
 
     private byte[] get(String id, boolean remembers) {
         SegmentCache segments = cache();
+        if (IdempotencyRecord.isKey(id)) return record(id, segments);
         EntityCache.Value cached = segments.keepsPages() ? null : values.get(id);
         if (cached != null) return cached.bytes();
         byte[] key = EntityPages.key(id);
@@ -112,13 +114,27 @@ public final class EntityTable {
         return value;
     }
 
+    private byte[] record(String id, SegmentCache segments) {
+        byte[] key = EntityPages.key(id);
+        if (segments.lacksRecord(key)) return null;
+        EntityCache.Value cached = values.get(id);
+        if (cached != null) return cached.bytes();
+        files.beforeRead();
+        return segments.record(key);
+    }
+
+    /** Beside pages, the few records stay that decisions are about to read. */
     void remember(String id, EntityCache.Value value) {
         if (!cache.keepsPages()) values.put(id, value, files.keptBytes() / 2);
+        else if (IdempotencyRecord.isKey(id)) values.put(id, value, 0);
     }
 
     /** Whether {@link #get} would not block. */
     boolean isInMemory(String id) {
         SegmentCache segments = cache();
+        if (IdempotencyRecord.isKey(id)) {
+            return segments.lacksRecord(EntityPages.key(id)) || values.get(id) != null;
+        }
         if (!segments.keepsPages()) return values.get(id) != null;
         return segments.isComplete() || segments.isInMemory(EntityPages.key(id));
     }

@@ -6,21 +6,33 @@ import io.ringfence.internal.replica.entity.levels.Segment;
 import io.ringfence.internal.replica.entity.levels.SegmentIndex;
 import io.ringfence.internal.replica.entity.levels.SegmentLayout;
 import io.ringfence.internal.replica.entity.levels.SegmentSource;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds single entries in the segments of one layout, within a limit of heap. A layout that fits
  * keeps the pages of each segment that was read. Of a larger one only indexes stay, from the top
- * level down, because each read visits those levels. Thread-safe.
+ * level down, because each read visits those levels.
+ *
+ * <p>Segments of idempotency keys count apart, and get what the entities leave of the limit. Nearly
+ * every such key that is looked up is new, so they keep an index and a {@link KeyFilter}.
+ * Thread-safe.
  */
 final class SegmentCache {
     private static final ThreadLocal<byte[]> PAGE =
             ThreadLocal.withInitial(() -> new byte[8 << 10]);
+
+    /**
+     * A filter costs as much as one read of a page for each this many keys. It is built after as
+     * many reads.
+     */
+    private static final int KEYS_PER_READ = 256;
 
     /** What is known of one segment. Successive layouts share it. */
     private static final class Slot {
@@ -28,10 +40,17 @@ final class SegmentCache {
         private final boolean keepsIndex;
         private volatile SegmentIndex index;
         private volatile HashedPages pages;
+        private volatile KeyFilter filter;
+        private final AtomicInteger reads = new AtomicInteger();
 
         Slot(Segment segment, boolean keepsIndex) {
             this.segment = segment;
             this.keepsIndex = keepsIndex;
+        }
+
+        boolean excludes(long hash) {
+            KeyFilter known = filter;
+            return known != null && known.excludes(hash);
         }
     }
 
@@ -57,6 +76,7 @@ final class SegmentCache {
         long allBytes =
                 levels.stream()
                         .flatMap(level -> level.segments().stream())
+                        .filter(each -> !each.hasRecords())
                         .mapToLong(each -> each.pageBytes() + HashedPages.heapBytes(each.entries()))
                         .sum();
         this.keepsPages = allBytes <= 2 * keptBytes;
@@ -65,15 +85,27 @@ final class SegmentCache {
             previous.all().forEach(slot -> known.put(slot.segment, slot));
         }
         this.slots = new Slot[levels.size()][];
-        long indexBytes = 0;
+        Arrays.setAll(slots, level -> new Slot[levels.get(level).segments().size()]);
+        long indexBytesMax = keptBytes * 3 / 2;
+        long ofEntities =
+                allot(false, keepsPages ? 0 : indexBytesMax, known) + (keepsPages ? allBytes : 0);
+        long leftBytes = (keepsPages ? 2 * keptBytes : indexBytesMax) - ofEntities;
+        this.sizeBytes = ofEntities + allot(true, leftBytes, known);
+        this.complete = hasAllPages();
+    }
+
+    /**
+     * Makes the slots of one sort of segment, and returns what their indexes and filters may take.
+     */
+    private long allot(boolean ofRecords, long bytesMax, Map<Segment, Slot> known) {
+        long bytes = 0;
         for (int level = 0; level < slots.length; level++) {
-            List<Segment> segments = levels.get(level).segments();
-            slots[level] = new Slot[segments.size()];
-            for (int i = 0; i < segments.size(); i++) {
-                Segment each = segments.get(i);
-                boolean keepsIndex =
-                        !keepsPages && indexBytes + each.indexBytes() <= keptBytes * 3 / 2;
-                if (keepsIndex) indexBytes += each.indexBytes();
+            for (int i = 0; i < slots[level].length; i++) {
+                Segment each = levels.get(level).segments().get(i);
+                if (each.hasRecords() != ofRecords) continue;
+                int own = each.indexBytes() + (ofRecords ? KeyFilter.heapBytes(each) : 0);
+                boolean keepsIndex = bytes + own <= bytesMax;
+                if (keepsIndex) bytes += own;
                 Slot old = known.get(each);
                 slots[level][i] =
                         old != null && old.keepsIndex == keepsIndex
@@ -81,8 +113,7 @@ final class SegmentCache {
                                 : new Slot(each, keepsIndex);
             }
         }
-        this.sizeBytes = keepsPages ? allBytes : indexBytes;
-        this.complete = hasAllPages();
+        return bytes;
     }
 
     private Stream<Slot> all() {
@@ -90,7 +121,7 @@ final class SegmentCache {
     }
 
     private boolean hasAllPages() {
-        return all().allMatch(slot -> slot.pages != null);
+        return all().allMatch(slot -> slot.pages != null || slot.segment.hasRecords());
     }
 
     /**
@@ -99,7 +130,8 @@ final class SegmentCache {
     void succeed(SegmentCache previous) {
         if (!keepsPages || previous.all().allMatch(slot -> slot.pages == null)) return;
         Set<Segment> earlier = previous.all().map(slot -> slot.segment).collect(Collectors.toSet());
-        all().filter(slot -> !earlier.contains(slot.segment)).forEach(this::pages);
+        all().filter(slot -> !slot.segment.hasRecords() && !earlier.contains(slot.segment))
+                .forEach(this::pages);
     }
 
     boolean fits(long keptBytes) {
@@ -110,7 +142,7 @@ final class SegmentCache {
         return keepsPages;
     }
 
-    /** Whether no key needs the disk. */
+    /** Whether no entity needs the disk. */
     boolean isComplete() {
         return complete;
     }
@@ -122,6 +154,32 @@ final class SegmentCache {
             if (slot != null && slot.pages == null) return false;
         }
         return true;
+    }
+
+    /** Whether the filters show that there is no record with that key. Never blocks. */
+    boolean lacksRecord(byte[] key) {
+        long hash = ChangeLog.hash(key);
+        for (int level = 0; level < slots.length; level++) {
+            Slot slot = slot(level, key);
+            if (slot != null && !slot.excludes(hash)) return false;
+        }
+        return true;
+    }
+
+    /** Null if there is no such record. */
+    byte[] record(byte[] key) {
+        long hash = ChangeLog.hash(key);
+        for (int level = 0; level < slots.length; level++) {
+            Slot slot = slot(level, key);
+            if (slot == null || slot.excludes(hash)) continue;
+            byte[] value = read(slot, key);
+            if (slot.keepsIndex
+                    && slot.reads.getAndIncrement() == slot.segment.entries() / KEYS_PER_READ) {
+                slot.filter = new KeyFilter(source, slot.segment);
+            }
+            if (value != null) return value;
+        }
+        return null;
     }
 
     private Slot slot(int level, byte[] key) {
