@@ -253,7 +253,9 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
      * Imports entities without calling {@link Entity#decide}, so no event is published. An element
      * creates its entity. It replaces the state and all timers of an existing one only if its
      * sequence number is above the entity's count of events. So an import can be repeated, and no
-     * element undoes a later one, or a command's events.
+     * element undoes a later one, or a command's events. A deleted entity is created again only by
+     * a higher number, if its kind has a consumer or a retention. In other kinds a deletion leaves
+     * no count.
      *
      * <p>The flow slows down while others write, and retries through failovers and overload. It
      * emits its totals every second, and once more when all elements are durable. It encodes a

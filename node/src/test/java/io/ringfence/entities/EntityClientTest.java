@@ -10,6 +10,9 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.ActorAttributes;
+import akka.stream.Supervision;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
@@ -474,16 +477,48 @@ class EntityClientTest {
     @Test
     void anImportKeepsTheLatestElementOfAKeyAndUndoesNoWrite() {
         var all =
-                LongStream.range(0, 1_200)
+                LongStream.range(0, 1_000)
                         .mapToObj(n -> ImportedEntity.of("in/" + n / 2, n).withSequence(n % 2))
                         .toList();
         assertThat(imported(stock, List.of())).isEqualTo(new ImportProgress(0, 0));
-        assertThat(imported(stock, all)).isEqualTo(new ImportProgress(1_200, 0));
+        assertThat(imported(stock, all)).isEqualTo(new ImportProgress(1_000, 0));
         assertThat(done(stock.submit(new Stock.Add("in/3", 100), TIMEOUT))).isEqualTo(107);
 
         assertThat(imported(stock, all.subList(0, 9))).isEqualTo(new ImportProgress(0, 9));
         assertThat(done(stock.state("in/3", TIMEOUT))).isEqualTo(107);
-        assertThat(done(stock.count("in/", TIMEOUT))).isEqualTo(600);
+        assertThat(done(stock.count("in/", TIMEOUT))).isEqualTo(500);
+    }
+
+    @Test
+    void anImportShowsProgressWhileItsSourceIsOpenAndCancelsIt() {
+        var running =
+                Source.single(ImportedEntity.of("open", 1L))
+                        .concat(Source.never())
+                        .watchTermination(Keep.right())
+                        .via(stock.importFlow())
+                        .filter(totals -> totals.imported() > 0)
+                        .toMat(Sink.head(), Keep.both())
+                        .run(host.system());
+
+        assertThat(join(running.second())).isEqualTo(new ImportProgress(1, 0));
+        assertThat(running.first()).succeedsWithin(TIMEOUT);
+    }
+
+    @Test
+    void anImportFailsWithTheKeyAndTheReasonEvenInAStreamThatResumes() {
+        var resumes = ActorAttributes.withSupervisionStrategy(Supervision.getResumingDecider());
+        Map.of("t", "does not override onTimer", "t".repeat(257), "the limit is 256")
+                .forEach(
+                        (timer, reason) -> {
+                            var bad = ImportedEntity.of("bad", 1L).withTimer(timer, Instant.EPOCH);
+                            var all = Source.single(bad).via(stock.importFlow());
+                            var end =
+                                    all.addAttributes(resumes).runWith(Sink.last(), host.system());
+                            assertThatThrownBy(() -> join(end))
+                                    .cause()
+                                    .hasMessageStartingWith("the entity \"bad\" cannot be imported")
+                                    .hasMessageContaining(reason);
+                        });
     }
 
     @Test

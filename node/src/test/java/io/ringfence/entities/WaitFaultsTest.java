@@ -7,16 +7,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
+import akka.stream.ThrottleMode;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.TestHosts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.NotDone;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Stock;
+import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.EntityMessage;
+import io.ringfence.entity.ImportProgress;
+import io.ringfence.entity.ImportedEntity;
 import io.ringfence.internal.node.partition.NodePartitions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class WaitFaultsTest {
     private static final Duration LONG = TIMEOUT.multipliedBy(3);
+    private static final int IMPORTED = 50;
     private static final Stock.Add ONE = new Stock.Add("tea", 1);
 
     @TempDir Path root;
@@ -74,6 +84,16 @@ class WaitFaultsTest {
         return seen.get(0);
     }
 
+    /** Takes a second, so that it is in flight during what follows. */
+    private static CompletionStage<ImportProgress> importing(
+            EntityClient<Long, ?, ?> stock, ActorSystem<?> system) {
+        return Source.range(1, IMPORTED)
+                .throttle(IMPORTED, Duration.ofSeconds(1), 1, ThrottleMode.shaping())
+                .map(n -> ImportedEntity.of("in/" + n, 1L).withSequence(n))
+                .via(stock.importFlow())
+                .runWith(Sink.last(), system);
+    }
+
     @Test
     void noChangeIsMissedThroughAMoveAndAFailover() throws InterruptedException {
         start("r1", "r2", "r3", "r4");
@@ -93,7 +113,9 @@ class WaitFaultsTest {
                     assertThat(partitions(drained).replica(0)).isEmpty();
                 });
         await(() -> assertThat(leaderSeenBy(drained)).isNotEqualTo(drained));
-        hosts.host(leaderSeenBy(drained)).system().terminate();
+        ReplicaHost<?, ?> leader = hosts.host(leaderSeenBy(drained));
+        var imported = importing(stock, host.system());
+        leader.system().terminate();
         long last = 0;
         for (int i = 0; i < 20; i++) last = done(stock.submit(ONE, TIMEOUT));
         done(stock.submit(new Stock.Add("tea", -last), TIMEOUT));
@@ -105,6 +127,10 @@ class WaitFaultsTest {
         assertThat(done(wait)).isZero();
         assertThat(tested).isEqualTo(all);
         await(() -> assertThat(streamed).isEqualTo(all));
+        assertThat(imported)
+                .succeedsWithin(LONG)
+                .matches(totals -> totals.imported() + totals.unchanged() == IMPORTED);
+        assertThat(done(stock.count("in/", TIMEOUT))).isEqualTo(IMPORTED);
     }
 
     @Test
@@ -130,5 +156,16 @@ class WaitFaultsTest {
         var endless = waitAt("r1", any -> false);
         host.close();
         assertThat(endless).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Unknown.class);
+        var local = ConfigFactory.parseString("akka.actor.provider = local");
+        ActorSystem<Void> other = ActorSystem.create(Behaviors.empty(), "other", local);
+        try {
+            assertThat(importing(stock, other))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("the entity \"in/1\" cannot be imported")
+                    .withRootCauseInstanceOf(NotDone.class);
+        } finally {
+            other.terminate();
+        }
     }
 }

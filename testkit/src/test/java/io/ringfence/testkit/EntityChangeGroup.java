@@ -8,6 +8,8 @@ import static io.ringfence.testkit.TableNode.WITHIN;
 import static io.ringfence.testkit.TableNode.assertWaits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
@@ -18,6 +20,7 @@ import io.ringfence.api.RingfenceClient;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.ImportedEntity;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
@@ -49,6 +52,7 @@ public final class EntityChangeGroup implements AutoCloseable {
     private final Set<Object> delivered = ConcurrentHashMap.newKeySet();
     private Group<?, Object, ?> group;
     private ReplicaHost<?, ?> host;
+    private long sequence;
 
     public EntityChangeGroup(List<Row> rows, Path directory) {
         this.rows = rows;
@@ -107,6 +111,19 @@ public final class EntityChangeGroup implements AutoCloseable {
         assertImported(row, row.before(), PLAIN);
         assertImported(row, row.after(), NEW);
         assertImported(row, row.after(), PLAIN);
+        assertImportedFromJava(row, row.before(), PLAIN);
+        assertImportedFromJava(row, row.after(), NEW);
+        assertImportedFromJava(row, row.after(), PLAIN);
+    }
+
+    private <S> void assertImportedFromJava(Row row, TableKind<S, ?> release, int state) {
+        var element = ImportedEntity.of("java", release.state(state)).withSequence(++sequence);
+        var totals =
+                Source.single(element)
+                        .via(client(release).importFlow())
+                        .runWith(Sink.last(), host.system());
+        assertThat(totals).as(row.name()).succeedsWithin(WITHIN);
+        assertState(row.after(), "java", state);
     }
 
     private void assertImported(Row row, TableKind<?, ?> exporter, int state) {

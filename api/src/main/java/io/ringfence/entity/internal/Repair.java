@@ -1,6 +1,8 @@
 package io.ringfence.entity.internal;
 
+import io.ringfence.api.Effects;
 import io.ringfence.api.internal.codec.AwaitsUpgrade;
+import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +57,12 @@ public sealed interface Repair {
             Replaces replaces,
             String digest,
             long sequence)
-            implements Repair {}
+            implements Repair {
+        /** Throws {@link IllegalArgumentException} unless a decision could set these timers. */
+        public static void checkNames(String id, SortedMap<String, Long> timers) {
+            timers.keySet().forEach(name -> Effects.NONE.cancel(EntityIds.timer(id, name)));
+        }
+    }
 
     /**
      * Builds before data format 6 know only the capital codes, and ignore further frames. So they

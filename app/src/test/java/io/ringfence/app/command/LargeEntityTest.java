@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
@@ -22,6 +24,8 @@ import io.ringfence.entities.Crate;
 import io.ringfence.entities.Crate.Fill;
 import io.ringfence.entities.Ledger;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.ImportProgress;
+import io.ringfence.entity.ImportedEntity;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.ReplicaFiles;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
@@ -125,6 +129,15 @@ class LargeEntityTest {
             assertThat(done(crates.query(new Crate.Look("a", REPLY_MAX), TIMEOUT)))
                     .hasSize(REPLY_MAX);
             assertThat(done(crates.scan("", "", 9, TIMEOUT)).get("a")).hasSameSizeAs(FULL);
+
+            var full = Source.single(ImportedEntity.of("a", FULL).withSequence(99));
+            assertThat(full.via(crates.importFlow()).runWith(Sink.last(), service))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("import it on a node, or raise " + SizeLimits.FRAME);
+            assertThat(full.via(at("r3").importFlow()).runWith(Sink.last(), service))
+                    .succeedsWithin(TIMEOUT)
+                    .isEqualTo(new ImportProgress(1, 0));
         } finally {
             service.terminate();
         }

@@ -10,6 +10,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.DecisionEffects;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.SizeLimits;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.ImportProgress;
@@ -46,6 +47,9 @@ final class ImportFlow {
 
     /** The import fails once no element has become durable for this long. */
     private static final Duration OUTAGE = Duration.ofMinutes(1);
+
+    /** A shorter attempt would report its timeout, and hide why the earlier ones have failed. */
+    private static final Duration ATTEMPT_MIN = Duration.ofSeconds(2);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -109,6 +113,7 @@ final class ImportFlow {
             String id = EntityIds.of(kind.name(), entity.key());
             SortedMap<String, Long> timers = new TreeMap<>();
             entity.timers().forEach((name, at) -> timers.put(name, DecisionEffects.millis(at)));
+            Repair.Import.checkNames(id, timers);
             return new Repair.Import(
                     id,
                     Optional.of(kind.states().given(entity.state())),
@@ -172,13 +177,24 @@ final class ImportFlow {
     }
 
     private void awaitRetry(Repair command, Outcome<?> failure, Deadline deadline) {
-        if (isTemporary(failure) && !deadline.isOver() && !stopped.getAsBoolean()) {
+        boolean inTime = deadline.left().compareTo(ATTEMPT_MIN) > 0;
+        if (isTemporary(failure) && inTime && !stopped.getAsBoolean()) {
             LockSupport.parkNanos(RETRY_NANOS);
             return;
         }
         NotDone cause = new NotDone(failure);
         throw new IllegalStateException(
-                cannotImport(EntityIds.key(command.id())) + cause.getMessage(), cause);
+                cannotImport(EntityIds.key(command.id())) + cause.getMessage() + remedy(failure),
+                cause);
+    }
+
+    /** Akka's default frame takes less than an entity may have. */
+    private static String remedy(Outcome<?> failure) {
+        return failure instanceof Outcome.Rejected<?> o
+                        && o.rejection() instanceof Rejection.TooLarge
+                ? ". If the state is within the limit of an entity, import it on a node, or raise "
+                        + SizeLimits.FRAME
+                : "";
     }
 
     private static boolean isTemporary(Outcome<?> failure) {

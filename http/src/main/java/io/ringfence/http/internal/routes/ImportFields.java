@@ -2,7 +2,6 @@ package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ringfence.api.Effects;
 import io.ringfence.api.internal.DecisionEffects;
 import io.ringfence.api.internal.codec.PostgresTimes;
 import io.ringfence.api.internal.values.ValueText;
@@ -77,7 +76,7 @@ final class ImportFields {
             throw malformed("it has no state");
         }
         String id = EntityIds.of(options.kind().name(), key);
-        timers.ifPresent(all -> all.keySet().forEach(name -> checkName(id, name)));
+        timers.ifPresent(all -> Repair.Import.checkNames(id, all));
         Optional<GivenState> given = state.map(json -> new GivenState(json, revision, !asStored));
         given.ifPresent(one -> options.kind().states().check(id, one));
         boolean guarded = options.replaces() && !options.forces();
@@ -131,11 +130,6 @@ final class ImportFields {
             }
         }
         return timers;
-    }
-
-    /** Applies the checks of a decision. */
-    private static void checkName(String id, String name) {
-        Effects.NONE.cancel(EntityIds.timer(id, name));
     }
 
     static IllegalArgumentException malformed(String why) {

@@ -79,7 +79,7 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
         if (sequence <= stored().sequence()) return;
         if (!entity.counts()) {
             throw new IllegalArgumentException(
-                    "the field sequence needs data format 6: ringfence status says what is"
+                    "a sequence number needs data format 6: ringfence status says what is"
                             + " missing");
         }
         entity.setCount(sequence);
@@ -111,6 +111,11 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
     }
 
     private void replaceTimers(SortedMap<String, Long> timers) {
+        if (!timers.isEmpty() && !kind.hasTimers()) {
+            throw new IllegalArgumentException(
+                    "the kind %s does not override onTimer: override it, or import no timers"
+                            .formatted(kind.name()));
+        }
         for (String name : stored().timers().keySet()) {
             if (!timers.containsKey(name)) entity.cancel(name);
         }

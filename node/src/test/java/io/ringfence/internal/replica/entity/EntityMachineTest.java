@@ -36,6 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -263,6 +264,31 @@ class EntityMachineTest {
 
         submit(new Repair.Erase("notes/a"));
         assertThat(entities.get("notes/a")).isNull();
+    }
+
+    private EntityReply importedIfLater(String id, long sequence, Map<String, Long> timers) {
+        var state = Optional.of(new GivenState(id.startsWith("notes") ? "[]" : "1", 1, true));
+        var all = Optional.<SortedMap<String, Long>>of(new TreeMap<>(timers));
+        var element = new Repair.Import(id, state, all, Replaces.IF_LATER, "", sequence);
+        return adapter.codec().decodeReply(submit(element).reply().toByteArray());
+    }
+
+    @Test
+    void onlyAHigherSequenceNumberReplacesTimersOrUndoesADeletion() {
+        feed(Subscription.keeping("notes", 1));
+        importedIfLater("notes/a", 3, Map.of("x", 5L, "y", 6L));
+        assertThat(importedIfLater("notes/a", 3, Map.of())).isEqualTo(Repaired.UNCHANGED);
+        assertThat(importedIfLater("notes/a", 4, Map.of("y", 7L))).isEqualTo(Repaired.CHANGED);
+        assertThat(StoredEntity.of(entities.get("notes/a")).timers()).isEqualTo(Map.of("y", 7L));
+
+        decide("a", notes.delete().reply(0));
+        assertThat(importedIfLater("notes/a", 0, Map.of())).isEqualTo(Repaired.UNCHANGED);
+        assertThat(importedIfLater("notes/a", 4, Map.of())).isEqualTo(Repaired.UNCHANGED);
+        assertThat(importedIfLater("notes/a", 5, Map.of())).isEqualTo(Repaired.CHANGED);
+        assertThat(numbers(decide("a", Decision.persist("x", 0)))).containsExactly(6L);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> importedIfLater("pings/a", 0, Map.of("x", 5L)))
+                .withMessageContaining("the kind pings does not override onTimer");
     }
 
     @Test
