@@ -66,6 +66,7 @@ class DocumentedCodeTest {
             import akka.actor.typed.javadsl.AskPattern;
             import akka.actor.typed.javadsl.Behaviors;
             import akka.pattern.StatusReply;
+            import akka.stream.javadsl.Source;
             import com.typesafe.config.*;
             import io.ringfence.*;
             import io.ringfence.api.*;

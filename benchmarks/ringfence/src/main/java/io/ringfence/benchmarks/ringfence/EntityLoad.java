@@ -98,6 +98,8 @@ final class EntityLoad implements Host.Requests {
                             .index()
                             .value();
             case "fill" -> each(words, this::write);
+            case "import" ->
+                    ImportLoad.millis(host, Integer.parseInt(words[1]), Long.parseLong(words[2]));
             case "churn" -> each(words, any -> writeAnyOf(Integer.parseInt(words[1])));
             case "wind" ->
                     each(
@@ -318,7 +320,7 @@ final class EntityLoad implements Host.Requests {
                                 new Alarm.Wind(Alarm.key(key), nextValue(), dueMillis), TIMEOUT));
     }
 
-    private static String nextValue() {
+    static String nextValue() {
         return RingfenceEventsPeer.text(VALUES.next());
     }
 

@@ -25,13 +25,17 @@ import java.util.stream.Stream;
 /**
  * A million entities on three nodes with heaps of 256 MiB: what a scan, an export, a table and an
  * import cost the live writes. The arguments select among {@code scan}, {@code table}, {@code
- * import} and {@code yield}, which imports beside live writes.
+ * import}, {@code yield}, which imports beside live writes, and {@code java}, which compares the
+ * import from Java with the command.
  */
 public final class Reports {
-    private static final List<String> PARTS = List.of("scan", "table", "import", "yield");
+    private static final List<String> PARTS = List.of("scan", "table", "import", "yield", "java");
     private static final int NODES = 3;
     private static final int HEAP_MEBIBYTES = 256;
     private static final int KEYS = 1_000_000;
+    private static final int COMPARED_KEYS = 100_000;
+    private static final int SMALL_KEYS = 300;
+    private static final int SMALL_IMPORTS = 21;
     private static final int LIVE_PER_SECOND = 500;
     private static final int LAGGING_PER_SECOND = 1_000;
     private static final int LIVE_SECONDS = 90;
@@ -71,14 +75,15 @@ public final class Reports {
             throws IOException, InterruptedException, SQLException {
         List<String> parts = arguments.length == 0 ? PARTS : List.of(arguments);
         if (!PARTS.containsAll(parts)) {
-            System.err.println("usage: benchmarks/run reports [scan] [table] [import] [yield]");
+            System.err.println("usage: benchmarks/run reports [" + String.join("] [", PARTS) + "]");
             System.exit(2);
         }
-        if (!parts.equals(List.of("yield"))) withoutImport(parts);
+        if (parts.contains("java")) compareImports();
+        if (!List.of("yield", "java").containsAll(parts)) withoutImport(parts);
         if (!parts.contains("yield")) return;
         try (HostCluster empty = newCluster()) {
             Reports group = new Reports(empty);
-            Path file = group.file();
+            Path file = group.file(KEYS);
             group.beside("an import", () -> timed("an import", () -> group.load(file)));
             group.warnings();
         }
@@ -97,7 +102,7 @@ public final class Reports {
             if (parts.contains("table")) group.table();
             if (parts.contains("import") || parts.contains("table")) {
                 Reports plain = new Reports(second);
-                Path file = plain.file();
+                Path file = plain.file(KEYS);
                 double importSeconds = timed("an import", () -> plain.load(file));
                 print("import : submitting: %.2f of the rate", submitSeconds / importSeconds);
                 if (parts.contains("table")) compareWrites(group, plain);
@@ -105,6 +110,38 @@ public final class Reports {
             }
             group.warnings();
         }
+    }
+
+    /** Each way gets a new cluster. The time of the command includes the start of its JVM. */
+    private static void compareImports() throws IOException, InterruptedException {
+        double commandSeconds;
+        try (HostCluster empty = newCluster()) {
+            Reports group = new Reports(empty);
+            Path file = group.file(COMPARED_KEYS);
+            long startNanos = System.nanoTime();
+            group.load(file);
+            commandSeconds = secondsSince(startNanos);
+        }
+        try (HostCluster empty = newCluster()) {
+            Reports group = new Reports(empty);
+            double javaSeconds = group.importMillis(COMPARED_KEYS, 1) / 1e3;
+            print(
+                    "%,d entities: the command took %.1f s, and Java %.1f s: %.2f of the rate",
+                    COMPARED_KEYS, commandSeconds, javaSeconds, commandSeconds / javaSeconds);
+            List<Long> millis = new ArrayList<>();
+            for (int n = 0; n < SMALL_IMPORTS; n++) {
+                millis.add(group.importMillis(SMALL_KEYS, 1_000_000 + n));
+            }
+            millis.sort(null);
+            print(
+                    "replacing %d entities from Java: %d ms at the median, %d ms at most",
+                    SMALL_KEYS, millis.get(SMALL_IMPORTS / 2), millis.get(SMALL_IMPORTS - 1));
+            group.warnings();
+        }
+    }
+
+    private long importMillis(int keys, long sequence) throws IOException {
+        return Long.parseLong(cluster.ask(leader, "import " + keys + " " + sequence).get(0));
     }
 
     private static HostCluster newCluster() throws IOException {
@@ -137,11 +174,11 @@ public final class Reports {
         }
     }
 
-    private Path file() throws IOException {
+    private Path file(int keys) throws IOException {
         Path file = Path.of(cluster.path("import.jsonl"));
         RandomValues values = new RandomValues(EntityLoad.VALUE_BYTES);
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
-            for (int key = 0; key < KEYS; key++) {
+            for (int key = 0; key < keys; key++) {
                 String value = RingfenceEventsPeer.text(values.next());
                 out.write("{\"key\":\"k" + key + "\",\"state\":{\"value\":\"" + value + "\"}}\n");
             }
