@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica.entity;
 
 import io.ringfence.api.Decision;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.EntityReply.Repaired;
 import io.ringfence.entity.internal.Kind;
@@ -78,9 +79,9 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
     private void raiseCount(long sequence) {
         if (sequence <= stored().sequence()) return;
         if (!entity.counts()) {
-            throw new IllegalArgumentException(
-                    "a sequence number needs data format 6: ringfence status says what is"
-                            + " missing");
+            // A new group also has the earlier format, until all its members have reported.
+            throw AwaitsUpgrade.ofOthers(
+                    "a sequence number needs data format 6 (see ringfence status)", null);
         }
         entity.setCount(sequence);
     }

@@ -10,6 +10,7 @@ import io.ringfence.api.Effects;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityQuery.Scan;
 import io.ringfence.entity.internal.EntityReply;
@@ -295,6 +296,7 @@ class EntityMachineTest {
     void anImportRaisesACountAndNeverLowersIt() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> imported("a", Replaces.NEVER, 255))
+                .isInstanceOf(AwaitsUpgrade.class)
                 .withMessageContaining("data format 6");
         feed();
 
