@@ -24,6 +24,7 @@ import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
 import io.ringfence.internal.node.NodeGroups;
 import io.ringfence.internal.node.calls.FeedCall;
+import io.ringfence.internal.node.calls.Freezing;
 import io.ringfence.internal.node.calls.OperatorCall.Action;
 import io.ringfence.internal.node.calls.OutboxChange;
 import io.ringfence.internal.node.calls.PartitionOperations;
@@ -277,6 +278,32 @@ public final class HostedPartitions<C, R> extends Facade<PartitionOperations<C, 
      */
     public CompletionStage<List<Outcome<Long>>> removeOutbox(String outbox, Duration within) {
         return change(FeedCall.Action.REMOVE, outbox, null, within);
+    }
+
+    /**
+     * Stops the writes to a group of entities until {@link #unfreeze}, also through restarts. A
+     * partition that is {@code Done} rejects, as {@code Overloaded}, every later command that would
+     * change it, from whichever node. Its timers wait, while reads, messages and outboxes continue.
+     * Each result is the entry of the freeze.
+     */
+    public CompletionStage<List<Outcome<EntryId>>> freeze(Duration within) {
+        return setFrozen(true, within);
+    }
+
+    /** Ends a {@link #freeze}, or that of a backup. Changes nothing if there is none. */
+    public CompletionStage<List<Outcome<EntryId>>> unfreeze(Duration within) {
+        return setFrozen(false, within);
+    }
+
+    private CompletionStage<List<Outcome<EntryId>>> setFrozen(boolean frozen, Duration within) {
+        Deadline end = Deadline.after(within);
+        return each(
+                end,
+                (node, p) ->
+                        operations.kindNames().isEmpty()
+                                ? Requester.rejected(new Rejection.BadRequest(Freezing.NO_ENTITIES))
+                                : Freezing.set(
+                                        frozen, node.router().partition(p).requester(), end));
     }
 
     /** Calls {@link GroupHandle#snapshot} on every partition. They are not of one moment. */

@@ -132,6 +132,20 @@ class FeedOperationsTest {
     }
 
     @Test
+    void aFreezeWaitsForTheLeaderAndRejectsWritesUntilItEnds() throws Exception {
+        host = release(MONTH).start();
+        only(host.partitioned(group).freeze(TIMEOUT)).orElseThrow();
+
+        var diaries = host.entities(Diary.class);
+        var held = diaries.submit(new Write("a", 1, 1), Duration.ofMillis(500));
+        assertThat(held.toCompletableFuture().join()).isNotInstanceOf(Outcome.Done.class);
+        assertThat(diaries.state("a", TIMEOUT).toCompletableFuture().join().orElseThrow()).isZero();
+
+        only(host.partitioned(group).unfreeze(TIMEOUT)).orElseThrow();
+        assertThat(write(1, 1)).isGreaterThan(EntryId.ZERO);
+    }
+
+    @Test
     void backlogsAndKeptEventsAreCountedUntilTheyAreSkippedOrExpire() throws Exception {
         host = release(MONTH).start();
         List<EntryId> entries = new ArrayList<>();

@@ -12,7 +12,7 @@ public final class Freeze {
     public static final Acknowledgement START = new Acknowledgement(POSITION, EventId.ZERO, true);
 
     public static final String REASON =
-            "the group is frozen for a change of its partitions: start the restored group, or run"
+            "the group is frozen: unless a restored group or another system replaces it, run"
                     + " ringfence unfreeze";
 
     private Freeze() {}

@@ -178,7 +178,7 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     }
 
     private CompletionStage<Response> freeze(Request request, boolean frozen) {
-        if (!hasEntities()) throw Refusal.badRequest("only a group of entities can be frozen");
+        if (!hasEntities()) throw Refusal.badRequest(Freezing.NO_ENTITIES);
         long millis = Requests.timeout(request, settings.forOperators()).toMillis();
         Freezing call = new Freezing(frozen, millis);
         return each().send(Optional.empty(), p -> call.send(each().calls(), p))
