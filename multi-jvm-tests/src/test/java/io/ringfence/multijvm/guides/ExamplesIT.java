@@ -17,6 +17,12 @@ class ExamplesIT {
         assertPasses("bank", 13);
     }
 
+    /** {@link FromAkkaIT} runs it on three nodes. */
+    @Test
+    void theCartsMoveFromAkkaPersistenceAndBack() throws IOException {
+        assertPasses("from-akka", 6);
+    }
+
     /** Other tests compile and run its service for each change. */
     @Test
     @Tag("release")

@@ -1,0 +1,4 @@
+package carts;
+
+/** Marks what Akka serializes with Jackson CBOR. */
+public interface Cbor {}
