@@ -45,6 +45,7 @@ class DocumentedCodeTest {
                     "README.md",
                     "docs/use/tutorial.md",
                     "docs/use/existing-cluster.md",
+                    "docs/use/from-akka.md",
                     "docs/server/java-client.md",
                     PARTITIONS,
                     BEANS,
@@ -168,7 +169,9 @@ class DocumentedCodeTest {
         String comment = Pages.text("node/src/main/java/io/ringfence/Ringfence.java");
         String hostless = Pages.found("(?s)<pre>\\{@code(.*?)}</pre>", comment).get(0);
         source.append(type(hostless.replace(" * ", ""), source.length()));
-        compile(source.toString().replace(":2551", ":" + TestPorts.free()));
+        compile(
+                root.resolve("Documented.java"),
+                source.toString().replace(":2551", ":" + TestPorts.free()));
         try (URLClassLoader loader = new URLClassLoader(new URL[] {root.toUri().toURL()})) {
             Class<?> test = loader.loadClass("Documented");
             Method method = test.getDeclaredMethod("theFirstOrderIsNumberOne", Path.class);
@@ -228,10 +231,16 @@ class DocumentedCodeTest {
         return AROUND.formatted(number, piece);
     }
 
-    private void compile(String source) throws IOException {
+    /** Writes the file, and compiles it into its directory. */
+    static void compile(Path file, String source) throws IOException {
         List<String> words = new ArrayList<>(List.of("--release", "17", "-proc:none"));
-        words.addAll(List.of("-cp", System.getProperty("java.class.path"), "-d", root.toString()));
-        words.add(Files.writeString(root.resolve("Documented.java"), source).toString());
+        words.addAll(
+                List.of(
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "-d",
+                        file.getParent().toString()));
+        words.add(Files.writeString(file, source).toString());
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
         int code =
