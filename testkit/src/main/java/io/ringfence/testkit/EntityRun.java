@@ -3,6 +3,7 @@ package io.ringfence.testkit;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.Idempotent;
 import io.ringfence.entity.internal.IfExists;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.EntityIds;
@@ -74,6 +75,18 @@ public final class EntityRun {
             Class<? extends Entity<S, C, E, R>> kind, C command, Map<String, String> metadata) {
         String id = id(kind, kind(kind).entity().key(command));
         return value(run.forKey(id).submit(command, metadata));
+    }
+
+    /**
+     * Like {@link #submit(Class, Object)}, but a repeat gets the first reply, until {@link
+     * #advance} has passed the kind's {@link Entity#idempotencyWindow}.
+     *
+     * @throws IllegalArgumentException if the entity got that key with another command
+     */
+    public <S, C, E, R> R submit(
+            Class<? extends Entity<S, C, E, R>> kind, C command, String idempotencyKey) {
+        String id = id(kind, kind(kind).entity().key(command));
+        return value(run.forKey(id).submit(Idempotent.of(command, idempotencyKey)));
     }
 
     /** See {@link io.ringfence.entity.EntityClient#query}. */
@@ -215,8 +228,8 @@ public final class EntityRun {
 
     /**
      * Drops the large states that are kept decoded between commands, as a restart does, and reads
-     * every state from its JSON. Timers, messages, outboxes and sequence numbers stay. So do the
-     * instances of the kinds.
+     * every state from its JSON. Timers, messages, outboxes, sequence numbers and idempotency keys
+     * stay. So do the instances of the kinds.
      *
      * @throws IllegalArgumentException if a state cannot be read
      */

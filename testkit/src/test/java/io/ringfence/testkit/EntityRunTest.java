@@ -115,6 +115,24 @@ class EntityRunTest {
     }
 
     @Test
+    void anIdempotencyKeyGetsTheFirstReplyForADay() {
+        var five = new Shop.Stock.Add("tea", 5);
+        assertThat(shop.submit(Shop.Stock.class, five, "k1")).isEqualTo(5);
+        assertThat(shop.submit(Shop.Stock.class, five, "k2")).isEqualTo(10);
+        assertThatThrownBy(() -> shop.submit(Shop.Stock.class, new Shop.Stock.Add("tea", 6), "k1"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("already used for another command");
+
+        shop.restart().advance(Duration.ofDays(1).minusMillis(1));
+        assertThat(shop.submit(Shop.Stock.class, five, "k1")).isEqualTo(5);
+        assertThat(shop.states(Shop.Stock.class)).isEqualTo(Map.of("tea", 10L));
+        assertThat(shop.events(Shop.Stock.class, "tea")).hasSize(2);
+
+        shop.advance(Duration.ofMillis(1));
+        assertThat(shop.submit(Shop.Stock.class, five, "k1")).isEqualTo(15);
+    }
+
+    @Test
     void aMissingKindIsNamed() {
         assertThatThrownBy(() -> MachineRun.entities(new Order()).states(Shop.Stock.class))
                 .hasMessageContainingAll("Shop$Stock", "which are order");
