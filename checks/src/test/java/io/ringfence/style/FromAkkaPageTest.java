@@ -135,6 +135,21 @@ class FromAkkaPageTest {
                     assertThat(run.restart().state(Form.class, "f1").getFieldsMap())
                             .isEqualTo(Map.of("a", tea, "b", none));
                 }
+
+                static Put map(String... keys) {
+                    Value.Builder value = Value.newBuilder();
+                    for (String key : keys) {
+                        value.getStructValueBuilder().putFields(key, Value.getDefaultInstance());
+                    }
+                    return new Put("map", value.build());
+                }
+
+                public static void aRetryWithAnEqualProtobufMapIsARepeat() {
+                    EntityRun run = MachineRun.entities(new Form());
+                    run.submit(Form.class, map("a", "b"), "k1");
+                    run.submit(Form.class, map("b", "a"), "k1");
+                    assertThat(run.events(Form.class, "f1")).hasSize(1);
+                }
             }
             """;
 
@@ -162,7 +177,8 @@ class FromAkkaPageTest {
                 "onlyAGrantedChangeReleasesTheFormerAddress",
                 "aPendingClaimRefusesAChangeAndTheDeletion",
                 "inNoOrderIsAnAddressSharedOrLost",
-                "protobufMessagesAreStatesEventsRepliesAndFields"
+                "protobufMessagesAreStatesEventsRepliesAndFields",
+                "aRetryWithAnEqualProtobufMapIsARepeat"
             })
     void theClaimHolds(String claim) {
         assertThatCode(() -> loader.loadClass("Claims").getMethod(claim).invoke(null))
