@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>An idle entity keeps its revision, so every later release keeps all steps and their classes.
- * Nodes and clients call the conversions, on any thread. Their results must depend only on their
+ * <p>An idle entity keeps its revision, so later releases keep all steps and their classes, until
+ * {@code ringfence rewrite KIND} has converted all entities: see {@link #from(int, Class)}. Nodes
+ * and clients call the conversions, on any thread. Their results must depend only on their
  * argument, which they must not change.
  *
  * @param <S> the class of the last revision
@@ -42,16 +43,37 @@ public final class Migration<S> extends Facade<List<MigrationStep>> {
 
     /** Starts with the class that the state had first. That class may have been renamed. */
     public static <S> Migration<S> from(Class<S> first) {
-        return startingWith(boxed(first));
+        return from(1, first);
     }
 
     /** Starts with a generic type, such as {@code new TypeReference<List<String>>() {}}. */
     public static <S> Migration<S> from(TypeReference<S> first) {
-        return startingWith(first.getType());
+        return from(1, first);
     }
 
-    private static <S> Migration<S> startingWith(Type first) {
-        return new Migration<>(List.of(new MigrationStep(first, same -> same, same -> same)));
+    /**
+     * Starts with a later revision, and so drops the steps before it. A group refuses such a
+     * release until {@code ringfence rewrite KIND} has converted its states to that revision.
+     *
+     * @param revision the number that this class has had so far
+     * @throws IllegalArgumentException if the revision is less than 1
+     */
+    public static <S> Migration<S> from(int revision, Class<S> first) {
+        return startingWith(revision, boxed(first));
+    }
+
+    /** Like {@link #from(int, Class)}, for a generic type. */
+    public static <S> Migration<S> from(int revision, TypeReference<S> first) {
+        return startingWith(revision, first.getType());
+    }
+
+    private static <S> Migration<S> startingWith(int revision, Type first) {
+        if (revision < 1) {
+            throw new IllegalArgumentException(
+                    "the revision is " + revision + ", but must be at least 1");
+        }
+        return new Migration<>(
+                List.of(new MigrationStep(revision, first, same -> same, same -> same)));
     }
 
     /**
@@ -70,6 +92,7 @@ public final class Migration<S> extends Facade<List<MigrationStep>> {
             Function<? super T, ? extends S> back) {
         MigrationStep step =
                 new MigrationStep(
+                        steps.get(steps.size() - 1).revision() + 1,
                         boxed(next),
                         (Function<Object, ?>) Objects.requireNonNull(forward, "forward"),
                         (Function<Object, ?>) Objects.requireNonNull(back, "back"));

@@ -40,6 +40,7 @@ import io.ringfence.protocol.internal.replica.ReplicaState;
 import io.ringfence.protocol.internal.session.Remembered;
 import io.ringfence.protocol.internal.session.Session;
 import io.ringfence.protocol.internal.session.Sessions;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.values.Failure;
 import io.ringfence.protocol.internal.values.LeaderId;
 import io.ringfence.protocol.internal.values.Nonce;
@@ -566,6 +567,7 @@ public final class Samples {
                 new Local.Tick(1, 2, 3),
                 new Local.MarkSnapshot(8),
                 new Local.Activate(9),
+ new Local.MarkKind(9, KindMarks.Change.parse("FLOOR cart 2")),
                 new Local.GroupRelease(2, 4, DataFormatSamples.SHAPE, List.of("r3")),
                 new Local.Promote(),
                 new Local.Propose(1, Payload.utf8("x")),

@@ -35,6 +35,7 @@ import io.ringfence.protocol.internal.replica.Action;
 import io.ringfence.protocol.internal.replica.Discarded;
 import io.ringfence.protocol.internal.replica.Event;
 import io.ringfence.protocol.internal.replica.VolatileState;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.values.Failure;
 import io.ringfence.protocol.internal.values.LeaderId;
 import io.ringfence.protocol.internal.values.Nonce;
@@ -156,6 +157,7 @@ public final class Samples {
                         1, new Acknowledgement("out", EventId.ZERO), Optional.empty()));
         messages.add(new Local.MarkSnapshot(2));
         messages.add(new Local.Activate(5));
+ messages.add(new Local.MarkKind(5, KindMarks.Change.parse("FLOOR cart 2")));
         messages.add(
                 new Local.GroupRelease(2, Feature.OLDEST_FORMAT, TypeShape.NONE, List.of("r3")));
         messages.add(new Local.Promote());

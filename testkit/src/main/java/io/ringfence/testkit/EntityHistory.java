@@ -9,6 +9,7 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.EntityEvent;
 import io.ringfence.internal.replica.entity.EntityMachine;
 import io.ringfence.internal.replica.entity.StoredEntity;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.types.TypeGraph;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -53,6 +54,7 @@ final class EntityHistory {
     private final Set<String> recorded = new HashSet<>();
     private final Map<String, Set<String>> samplesByName = new HashMap<>();
     private final List<String> added = new ArrayList<>();
+    private final Set<String> rewritten = new HashSet<>();
 
     /** For each kind, why the first such state would wait for the rollout of its migration. */
     private final Map<String, String> waiting = new TreeMap<>();
@@ -82,6 +84,10 @@ final class EntityHistory {
                     throw failure(at, "a released version must never decrease", null);
                 }
                 String quoted = line.get(ENTITY);
+                if (isRewritten(line)) {
+                    rewritten.add(lines.get(at));
+                    continue;
+                }
                 if (line.containsKey(COMMAND)) replayCommand(at, line);
                 else replayState(at, line, inGroup.kinds().ofId(quoted.substring(1)));
                 recorded.addAll(names(line));
@@ -92,6 +98,16 @@ final class EntityHistory {
                         e);
             }
         }
+    }
+
+    /** Whether the line has a kind or a revision that this release has dropped, as it may. */
+    private boolean isRewritten(Map<String, String> line) {
+        String kind = EntityIds.kind(line.get(ENTITY).substring(1));
+        KindMarks marks = KindMarks.of(types.stored());
+        if (marks.isRemoved(kind)) return true;
+        return line.containsKey(STATE)
+                && Integer.parseInt(line.getOrDefault(REVISION, "1"))
+                        < machine.kinds().named(kind).states().first();
     }
 
     private void replayCommand(int at, Map<String, String> line) {
@@ -231,11 +247,11 @@ final class EntityHistory {
         return declared.contains(name) ? path + "." + name : path;
     }
 
-    /** Appends the samples, and stores the types. */
+    /** Appends the samples, deletes those that no group has any more, and stores the types. */
     void record() {
         if (!mayWrite && lines.isEmpty()) throw HistoryFile.missing(file);
-        if (mayWrite && !added.isEmpty()) {
-            if (!lines.isEmpty()) lines.add("");
+        if (mayWrite && (lines.removeAll(rewritten) || !added.isEmpty())) {
+            if (!lines.isEmpty() && !added.isEmpty()) lines.add("");
             lines.addAll(added);
             HistoryFile.write(file, lines);
         }

@@ -8,6 +8,9 @@ import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.types.KindMarks.Change;
+import io.ringfence.protocol.internal.types.KindMarks.Step;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.types.Rollback;
 import io.ringfence.protocol.internal.types.TypeComparison;
 import io.ringfence.protocol.internal.types.TypeComparison.Gap;
@@ -17,9 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Compares the types of this release with the shape in a history, as a node does with its log. */
 final class HistoryTypes {
@@ -28,11 +34,17 @@ final class HistoryTypes {
                     + " it.";
     private static final String DEFAULT = "default: ";
 
+    /** The user writes such a line, because a missing kind may as well be a mistake. */
+    private static final String REMOVED = "removed: ";
+
     private final Path file;
     private final boolean mayWrite;
     private final ReleaseTypes release;
     private final TypeShape stored;
     private final List<Gap> added;
+
+    /** The commands that an operator has to run before this release. */
+    private final List<String> rewrites = new ArrayList<>();
 
     HistoryTypes(HistoryFolder folder, StateMachine<?, ?, ?> machine) {
         Object named =
@@ -49,6 +61,7 @@ final class HistoryTypes {
     private TypeShape read() {
         StringBuilder text = new StringBuilder();
         SortedMap<String, String> defaults = new TreeMap<>();
+        Set<String> removed = new TreeSet<>();
         try {
             for (String line : HistoryFile.read(file)) {
                 if (line.startsWith(DEFAULT)) {
@@ -56,11 +69,14 @@ final class HistoryTypes {
                             .forEach(
                                     (k, v) ->
                                             defaults.put(k, new String(JsonText.bytes(v), UTF_8)));
+                } else if (line.startsWith(REMOVED)) {
+                    removed.add(line.substring(REMOVED.length()).strip());
                 } else if (!line.isBlank() && !line.startsWith("#")) {
                     text.append(line).append('\n');
                 }
             }
-            return new TypeShape(TypeGraph.parse(text.toString()).text(), defaults);
+            return rewritten(
+                    new TypeShape(TypeGraph.parse(text.toString()).text(), defaults), removed);
         } catch (IllegalArgumentException e) {
             throw new AssertionError(
                     file
@@ -69,6 +85,36 @@ final class HistoryTypes {
                             + "): restore that of your last release",
                     e);
         }
+    }
+
+    /** The shape after the rewrites that this release needs. */
+    private TypeShape rewritten(TypeShape shape, Set<String> removed) {
+        TypeGraph before = TypeGraph.parse(shape.text());
+        TypeGraph now = TypeGraph.parse(release.shape().text());
+        KindMarks marks = KindMarks.of(shape);
+        for (String kind : before.kinds()) {
+            List<Integer> own = now.revisions(kind);
+            if (own.isEmpty() && removed.contains(kind)) {
+                marks = marks.after(new Change(Step.REMOVED, kind, 1));
+                rewrites.add(kind + " --remove");
+            } else if (!own.isEmpty() && before.revisions(kind).indexOf(own.get(0)) > 0) {
+                marks = marks.after(new Change(Step.REWRITTEN, kind, own.get(0)));
+                rewrites.add(kind);
+            }
+        }
+        return marks.in(shape);
+    }
+
+    private String adviceOnRemoval() {
+        List<String> kinds = new ArrayList<>(TypeGraph.parse(stored.text()).kinds());
+        kinds.removeAll(TypeGraph.parse(release.shape().text()).kinds());
+        return kinds.stream()
+                .filter(kind -> !KindMarks.of(stored).isRemoved(kind))
+                .map(
+                        kind ->
+                                "\n  If you remove %s on purpose, add the line \"%s\" to %s"
+                                        .formatted(kind, REMOVED + kind, file))
+                .collect(Collectors.joining());
     }
 
     TypeShape stored() {
@@ -93,6 +139,7 @@ final class HistoryTypes {
                                 + String.join("\n  ", refusals);
         throw new AssertionError(
                 problem
+                        + adviceOnRemoval()
                         + "\n  If no release has these names yet, restore "
                         + file
                         + " and the history beside it as your last release had them, or delete them"
@@ -132,6 +179,12 @@ final class HistoryTypes {
     /** Stores this release's shape, and prints what waits for its rollout. */
     void record() {
         if (release.shape().hasTypesOf(stored)) return;
+        for (String each : rewrites) {
+            System.err.println(
+                    "MachineCheck: a group refuses this release until ringfence rewrite "
+                            + each
+                            + " has succeeded");
+        }
         List<String> additions = release.additions(stored);
         if (!additions.isEmpty()) {
             System.err.println(

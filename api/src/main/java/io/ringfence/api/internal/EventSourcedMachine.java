@@ -18,10 +18,10 @@ import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.EntryEffects;
 import io.ringfence.protocol.internal.effects.Sent;
+import io.ringfence.protocol.internal.types.TypeReaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +95,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     /** See {@link MachineOfKinds#readBy}. */
-    public EventSourcedMachine<S, C, E, R> readBy(List<TypeShape> readers) {
+    public EventSourcedMachine<S, C, E, R> readBy(TypeReaders readers) {
         return definition instanceof MachineOfKinds<S, C, E, R> kinds
                 ? new EventSourcedMachine<>(
                         kinds.readBy(readers), codec, events, snapshots, partition)

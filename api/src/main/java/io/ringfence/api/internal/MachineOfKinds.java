@@ -7,7 +7,7 @@ import io.ringfence.api.internal.codec.KindTypes;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.types.TypeReaders;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,8 +26,11 @@ public interface MachineOfKinds<S, C, E, R> extends Partitioned<S, C, E, R>, Mac
     /** An equal state machine that reads and writes by the defaults that a group has stored. */
     MachineOfKinds<S, C, E, R> with(Supplier<MissingFields> stored);
 
-    /** An equal state machine that writes each state in a revision which those shapes have. */
-    MachineOfKinds<S, C, E, R> readBy(List<TypeShape> readers);
+    /**
+     * An equal state machine that writes each state in a revision which those readers have, and
+     * obeys their marks.
+     */
+    MachineOfKinds<S, C, E, R> readBy(TypeReaders readers);
 
     /** Marks the codec of such a state machine, whose commands are JSON. */
     interface Commands<C, R> extends Codec<C, R> {

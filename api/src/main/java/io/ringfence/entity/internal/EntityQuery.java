@@ -26,7 +26,9 @@ public sealed interface EntityQuery {
             /** Like {@link #EXPORT}. Builds before data format 6 send it. */
             LINES,
             /** The line of an export. Builds whose lines have only a key and a state reject it. */
-            EXPORT
+            EXPORT,
+            /** The revision of the state in digits, or 0 for an entity that has only timers. */
+            REVISIONS
         }
 
         /** Throws {@link IllegalArgumentException} unless these are valid arguments of a scan. */

@@ -18,7 +18,6 @@ import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
-import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,13 +77,11 @@ public final class Kind<S, C, E, R> {
                                     + " a positive time, or ChronoUnit.FOREVER.getDuration()")
                             .formatted(name, retention));
         }
-        List<Type> all =
-                Internals.of(entity.migration()).stream().map(MigrationStep::type).toList();
-        List<Type> former = all.subList(0, Math.max(0, all.size() - 1));
+        List<MigrationStep> steps = Internals.of(entity.migration());
         return new Kind<>(
                 entity,
                 KindTypes.of(
-                        entity.getClass(), Entity.class, entity.json().events(Void.class), former),
+                        entity.getClass(), Entity.class, entity.json().events(Void.class), steps),
                 () -> MissingFields.UNSHAPED);
     }
 

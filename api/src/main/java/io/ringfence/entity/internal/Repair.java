@@ -28,6 +28,9 @@ public sealed interface Repair {
      */
     record Erase(String id) implements Repair {}
 
+    /** Converts a state whose revision may no longer be written (ADR 0094). It has no event. */
+    record Rewrite(String id) implements Repair {}
+
     /** When an import replaces an existing entity. */
     enum Replaces {
         NEVER("i"),
@@ -74,6 +77,7 @@ public sealed interface Repair {
         }
         if (this instanceof Delete c) return join("D", c.digest(), Optional.empty(), List.of());
         if (this instanceof Erase) return join("e", "", Optional.empty(), List.of());
+        if (this instanceof Rewrite) return join("w", "", Optional.empty(), List.of());
         Import c = (Import) this;
         byte[] sequence = Frames.bytes(Long.toString(c.sequence()));
         List<byte[]> more =
@@ -110,6 +114,7 @@ public sealed interface Repair {
             case "R", "r" -> new Replace(id, state(parts).orElseThrow(), digest);
             case "D" -> new Delete(id, digest);
             case "e" -> new Erase(id);
+            case "w" -> new Rewrite(id);
             case "I", "i" -> imported(id, parts, Replaces.NEVER, digest);
             case "O", "o" -> imported(id, parts, Replaces.ALWAYS, digest);
             case "l" -> imported(id, parts, Replaces.IF_LATER, digest);

@@ -30,6 +30,7 @@ public final class Revisions<S> {
     private record Codecs(JsonEvents<Object> stored, JsonCommands<?, Object> sent) {}
 
     private final String kind;
+    private final int first;
     private final List<MigrationStep> steps;
     private final List<Codecs> codecs = new ArrayList<>();
     private final Supplier<MissingFields> group;
@@ -42,6 +43,7 @@ public final class Revisions<S> {
             List<MigrationStep> steps,
             Supplier<MissingFields> group) {
         this.kind = kind;
+        this.first = types.first();
         this.steps = steps;
         this.group = group;
         for (JsonType<?> each : types.revisionsOf(ReleaseTypes.STATE)) {
@@ -53,9 +55,14 @@ public final class Revisions<S> {
         }
     }
 
+    /** The earliest revision that this release reads. */
+    public int first() {
+        return first;
+    }
+
     /** The revision of the kind's own class. */
     public int last() {
-        return codecs.size();
+        return first + codecs.size() - 1;
     }
 
     /**
@@ -64,18 +71,20 @@ public final class Revisions<S> {
     public int lastOf(List<TypeShape> readers) {
         int revision = last();
         for (TypeShape each : readers) {
-            while (revision > 1 && !has(each, revision)) revision--;
+            List<Integer> known = TypeGraph.parse(each.text()).revisions(kind);
+            while (revision > first && !known.contains(revision)) revision--;
         }
         return revision;
     }
 
-    private boolean has(TypeShape shape, int revision) {
-        TypeGraph.Type states = TypeGraph.parse(shape.text()).types().get(ReleaseTypes.STATE);
-        return states != null && states.members().containsKey(TypeGraph.revision(kind, revision));
-    }
-
     private Codecs codecs(int revision) {
-        if (revision <= last()) return codecs.get(revision - 1);
+        if (revision < first) {
+            throw new IllegalArgumentException(
+                    ("the state has revision %d of %s, and needs an earlier release: migration()"
+                                    + " starts at revision %d in this one")
+                            .formatted(revision, kind, first));
+        }
+        if (revision <= last()) return codecs.get(revision - first);
         throw AwaitsUpgrade.ofUnknown("revision " + revision + " of the state of " + kind, null);
     }
 
@@ -137,8 +146,7 @@ public final class Revisions<S> {
             throw new IllegalArgumentException(
                     ("the state has revision %d of %s, and needs a later release: this one has only"
                                     + " revision %s")
-                            .formatted(
-                                    given.revision(), kind, last() == 1 ? "1" : "1 to " + last()));
+                            .formatted(given.revision(), kind, range()));
         }
         if (given.revision() != GivenState.UNNAMED) return given.revision();
         if (last() == 1) return 1;
@@ -147,6 +155,10 @@ public final class Revisions<S> {
                                 + " --revision %2$d if the state has the current class, or the"
                                 + " revision of the release that exported it")
                         .formatted(kind, last()));
+    }
+
+    private String range() {
+        return first == last() ? Integer.toString(first) : first + " to " + last();
     }
 
     private Object parse(GivenState given, int revision) {
@@ -238,7 +250,7 @@ public final class Revisions<S> {
             try {
                 state =
                         requireNonNull(
-                                steps.get(next - 1).forward().apply(state), "it returned null");
+                                steps.get(next - first).forward().apply(state), "it returned null");
             } catch (Throwable e) {
                 throw EventSourcedMachine.failure(
                         "the migration of the entity " + id + " to revision " + next + " failed",
@@ -251,7 +263,9 @@ public final class Revisions<S> {
     private Object back(Object state, int from, int to) {
         Object former = state;
         for (int each = from; each > to; each--) {
-            former = requireNonNull(steps.get(each - 1).back().apply(former), "it returned null");
+            former =
+                    requireNonNull(
+                            steps.get(each - first).back().apply(former), "it returned null");
         }
         return former;
     }

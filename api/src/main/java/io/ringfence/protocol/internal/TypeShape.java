@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
  * @param text a {@code TypeGraph}; equal on all nodes that run a release
  * @param defaults the JSON of fields' default values, by the field's name (ADR 0073). An active
  *     shape has only those of the fields that older data may lack. Reserved names have what {@code
- *     Rollback} needs, and the records that have joined a sealed type (ADR 0080)
+ *     Rollback} needs, the {@code KindMarks}, and the records that have joined a sealed type (ADR
+ *     0080)
  */
 public record TypeShape(String text, SortedMap<String, String> defaults) {
     /**

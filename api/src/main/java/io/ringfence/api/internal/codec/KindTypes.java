@@ -3,7 +3,8 @@ package io.ringfence.api.internal.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.EventCodec;
-import java.lang.reflect.Type;
+
+import io.ringfence.api.internal.MigrationStep;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -11,13 +12,15 @@ import java.util.stream.Stream;
 /**
  * The JSON of one kind of entity. Entities exist only in data formats that have shapes.
  *
- * @param former the earlier revisions of the state, from the first on
+ * @param first the number of the state's first revision in this release
+ * @param former the earlier revisions of the state, from that one on
  */
 public record KindTypes<S, C, E, R>(
         JsonType<S> state,
         JsonType<C> command,
         JsonType<E> event,
         JsonType<R> reply,
+        int first,
         List<JsonType<?>> former) {
 
     /**
@@ -33,7 +36,7 @@ public record KindTypes<S, C, E, R>(
      * @throws IllegalArgumentException if a type argument is missing
      */
     public static <S, C, E, R> KindTypes<S, C, E, R> of(
-            Class<?> kind, Class<?> generic, EventCodec<?> mapping, List<Type> former) {
+            Class<?> kind, Class<?> generic, EventCodec<?> mapping, List<MigrationStep> steps) {
         JavaType[] types =
                 TypeFactory.defaultInstance().constructType(kind).findTypeParameters(generic);
         if (types.length != 4 || Stream.of(types).anyMatch(JavaType::isJavaLangObject)) {
@@ -48,7 +51,11 @@ public record KindTypes<S, C, E, R>(
                 json.other(types[1]),
                 json.other(types[2]),
                 json.other(types[3]),
-                former.stream().<JsonType<?>>map(json::other).toList());
+                steps.isEmpty() ? 1 : steps.get(0).revision(),
+                steps.stream()
+                        .limit(Math.max(0, steps.size() - 1))
+                        .<JsonType<?>>map(step -> json.other(step.type()))
+                        .toList());
     }
 
     public KindTypes<S, C, E, R> with(Supplier<MissingFields> stored, String kind) {
@@ -57,6 +64,7 @@ public record KindTypes<S, C, E, R>(
                 command.with(stored, ReleaseTypes.COMMANDS, kind),
                 event.with(stored, ReleaseTypes.EVENTS, kind),
                 reply.with(stored),
+                first,
                 former.stream().<JsonType<?>>map(each -> each.with(stored)).toList());
     }
 

@@ -2,13 +2,16 @@ package io.ringfence.api.internal.codec;
 
 import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.types.Absence;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.types.Rollback;
 import io.ringfence.protocol.internal.types.TypeComparison;
 import io.ringfence.protocol.internal.types.TypeComparison.Gap;
 import io.ringfence.protocol.internal.types.TypeComparison.Misread;
 import io.ringfence.protocol.internal.types.TypeGraph;
 import io.ringfence.protocol.internal.types.TypeGraph.Form;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +27,9 @@ record Refusals(ReleaseTypes release, ShapeWalk walk, Collection<KotlinField> se
     List<String> of(TypeShape stored) {
         TypeShape shape = release.shape();
         if (shape.hasTypesOf(stored)) return lostDefaults(stored).toList();
+        List<String> behind = behindRewrites(stored);
+        // The classes of different revisions differ in their fields too, which would only confuse.
+        if (!behind.isEmpty()) return behind;
         TypeComparison comparison = TypeComparison.of(stored, shape);
         Stream<String> unreadable =
                 Rollback.is(shape, stored) ? ofRollback(comparison) : ofLosses(comparison);
@@ -37,6 +43,24 @@ record Refusals(ReleaseTypes release, ShapeWalk walk, Collection<KotlinField> se
                 .flatMap(all -> all)
                 .distinct()
                 .toList();
+    }
+
+    /** After a rewrite has started, a release without its revision could serve no entity. */
+    private List<String> behindRewrites(TypeShape stored) {
+        KindMarks marks = KindMarks.of(stored);
+        List<String> reasons = new ArrayList<>();
+        for (String kind : TypeGraph.parse(stored.text()).kinds()) {
+            int floor = marks.floor(kind);
+            List<Integer> own = walk.graph().revisions(kind);
+            if (own.isEmpty() || Collections.max(own) >= floor) continue;
+            reasons.add(
+                    ("ringfence rewrite has converted the states of %s to revision %d, which this"
+                                    + " release lacks. A revision keeps its number: to drop the"
+                                    + " earlier steps, return Migration.from(%2$d, State.class)"
+                                    + " from migration()")
+                            .formatted(kind, floor));
+        }
+        return reasons;
     }
 
     private Stream<String> ofLosses(TypeComparison comparison) {
@@ -164,17 +188,32 @@ record Refusals(ReleaseTypes release, ShapeWalk walk, Collection<KotlinField> se
         return walk.isOfEntities() && gap.role().equals(ReleaseTypes.STATE);
     }
 
+    private String ofEntity(Gap gap) {
+        String kind = TypeGraph.kindOf(gap.member());
+        int revision = TypeGraph.revisionOf(gap.member());
+        List<Integer> own = walk.graph().revisions(kind);
+        if (own.isEmpty()) {
+            return ("the kind of entity %1$s was removed or renamed: keep a kind with that name()"
+                            + " in the group, because idle entities may have it. To remove an empty"
+                            + " kind, first run ringfence rewrite %1$s --remove under a release"
+                            + " that has it")
+                    .formatted(kind);
+        }
+        String removed =
+                ("revision %d of the state of %s was removed: keep its step in migration(), because"
+                                + " idle entities may have it. ")
+                        .formatted(revision, kind);
+        return removed
+                + (revision < own.get(0)
+                                ? "To drop that step, first run ringfence rewrite %s under a"
+                                        + " release that has it"
+                                : "Only the steps before the last can be dropped, after ringfence"
+                                        + " rewrite %s")
+                        .formatted(kind);
+    }
+
     private String refusal(Gap gap, boolean permanent) {
-        if (gap.isOfEntity() && gap.isOfRevision()) {
-            return gap.subject()
-                    + " was removed: keep its step in migration(), because idle entities may have"
-                    + " it";
-        }
-        if (gap.isOfEntity()) {
-            return gap.subject()
-                    + " was removed or renamed: keep a kind with that name() in the group, because"
-                    + " idle entities may have it";
-        }
+        if (gap.isOfEntity()) return ofEntity(gap);
         String retire =
                 permanent
                         ? ". It cannot be retired, because an idle entity may contain it. To"

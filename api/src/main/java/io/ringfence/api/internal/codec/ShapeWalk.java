@@ -154,12 +154,12 @@ final class ShapeWalk {
         kinds.forEach(
                 (name, kind) -> {
                     prefix = name + ":";
-                    int revision = 0;
+                    int revision = role.equals(ReleaseTypes.STATE) ? kind.first() : 1;
                     for (JsonType<?> each : kind.revisionsOf(role)) {
                         root = each;
                         mapper = root.mapper();
                         members.put(
-                                TypeGraph.revision(name, ++revision),
+                                TypeGraph.revision(name, revision++),
                                 nameOf(root.type(), prefix + role));
                     }
                 });

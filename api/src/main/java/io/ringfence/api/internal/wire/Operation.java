@@ -6,6 +6,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.Metadata;
+import io.ringfence.protocol.internal.types.KindMarks;
 import java.util.Optional;
 
 /**
@@ -126,6 +127,14 @@ public sealed interface Operation {
 
     /** Activates the release that all members run, and returns an entry at which it is active. */
     record Activate() implements Idempotent {}
+
+    /** Changes the marks of a kind, and returns an entry at which the change is made. */
+    record MarkKind(KindMarks.Change change) implements Idempotent {
+        @Override
+        public Payload payload() {
+            return Payload.utf8(change.text());
+        }
+    }
 
     /** Reads the members. */
     record Members() implements Read {}

@@ -17,7 +17,9 @@ public enum Feature {
      */
     FEED(6),
     /** Entities remember idempotency keys, and a purge logs its time for them (ADR 0093). */
-    IDEMPOTENCY_KEYS(6);
+    IDEMPOTENCY_KEYS(6),
+    /** The active shape records what rewrites have done to the kinds of entity (ADR 0094). */
+    KIND_MARKS(6);
 
     /** The oldest data format that a group runs in. An older log is replayed, and converted. */
     public static final int OLDEST_FORMAT = 5;

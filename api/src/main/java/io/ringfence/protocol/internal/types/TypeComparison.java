@@ -55,11 +55,10 @@ public final class TypeComparison {
         public String subject() {
             if (name().equals(role)) return "the type of the " + role;
             if (isOfRevision()) {
-                int at = member.indexOf(TypeGraph.REVISION);
                 return "revision "
-                        + member.substring(at + 1)
+                        + TypeGraph.revisionOf(member)
                         + " of the state of "
-                        + member.substring(0, at);
+                        + TypeGraph.kindOf(member);
             }
             if (isOfEntity()) return "the kind of entity " + member;
             if (owner.equals(role)) return "the type of the " + role + " of " + member;
@@ -101,6 +100,7 @@ public final class TypeComparison {
     public record Misread(String name, Absence written, Absence read) {}
 
     private final SortedMap<String, String> writtenDefaults;
+    private final KindMarks marks;
     private final List<Misread> misread = new ArrayList<>();
     private final TypeGraph written;
     private final TypeGraph reader;
@@ -113,11 +113,15 @@ public final class TypeComparison {
 
     private TypeComparison(TypeShape written, TypeShape reader) {
         this.writtenDefaults = written.defaults();
+        this.marks = KindMarks.of(written);
         this.written = TypeGraph.parse(written.text());
         this.reader = TypeGraph.parse(reader.text());
     }
 
-    /** A role that has no shape on one side is not compared. */
+    /**
+     * A role that has no shape on one side is not compared. Neither is what the written shape's
+     * {@link KindMarks} say that no data contains.
+     */
     public static TypeComparison of(TypeShape written, TypeShape reader) {
         TypeComparison all = new TypeComparison(written, reader);
         for (String role : all.written.roles().keySet()) {
@@ -156,12 +160,13 @@ public final class TypeComparison {
         if (comparison.reader.types().containsKey(TypeGraph.ABSENCES)) {
             Rollback.remember(active, kept);
         }
-        return new TypeShape(release.text(), kept);
+        return KindMarks.of(active).in(new TypeShape(release.text(), kept));
     }
 
     /**
      * The group's shape as a partition with that active one takes it. The partition's data keeps
-     * its meaning, also if the placement table has lost a default in a restore or a recovery.
+     * its meaning, also if the placement table has lost a default in a restore or a recovery. Marks
+     * describe the data of their own log, so the partition keeps its own.
      */
     public static TypeShape followed(TypeShape group, TypeShape active) {
         if (group.hasTypesOf(active)) return active;
@@ -173,7 +178,7 @@ public final class TypeComparison {
             else if (!comparison.written.hasInitialValue(same.getKey())) kept.remove(same.getKey());
         }
         kept.putAll(comparison.joined);
-        return new TypeShape(group.text(), kept);
+        return KindMarks.of(active).in(new TypeShape(group.text(), kept));
     }
 
     /** A type that several roles share has its gaps in each of them. */
@@ -209,6 +214,7 @@ public final class TypeComparison {
         Type type = written.types().get(owner);
         String from = type.members().get(member);
         String to = reader.types().get(readersOwner).members().get(member);
+        if (owner.equals(role) && isGone(role, member, to == null)) return;
         if (to != null) counterparts.put(owner + "." + member, readersOwner + "." + member);
         // A kind of entity without replies ignores any reply, and any kind reads its null.
         if (to != null && owner.equals(REPLIES) && (from.equals(NO_REPLY) || to.equals(NO_REPLY))) {
@@ -226,6 +232,16 @@ public final class TypeComparison {
         }
         if (type.form() == Form.RECORD) compareAbsence(owner, readersOwner, member);
         compareMembers(role, TypeGraph.unwrapped(from), TypeGraph.unwrapped(to));
+    }
+
+    /** A release that keeps a rewritten revision must keep its class, because exports have it. */
+    private boolean isGone(String role, String member, boolean dropped) {
+        if (marks.isEmpty()) return false;
+        String kind = TypeGraph.kindOf(member);
+        return marks.isRemoved(kind)
+                || (dropped
+                        && role.equals(TypeGraph.STATE)
+                        && TypeGraph.revisionOf(member) < marks.rewritten(kind));
     }
 
     /** Compares a record with the subtype of the same name. Returns false if there is none. */

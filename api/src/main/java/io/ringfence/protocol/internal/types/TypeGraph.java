@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Types by their names. The names of members are those in the JSON. The names of types only connect
@@ -54,6 +55,9 @@ public record TypeGraph(SortedMap<String, Type> types) {
 
     /** Separates a kind of entity from the revision of its state. No kind's name contains it. */
     static final char REVISION = '@';
+
+    /** The role of states. For entities, it also names the choice of all kinds' revisions. */
+    static final String STATE = "state";
 
     /** Follows the type of a field that cannot be null. */
     private static final String NON_NULL = " non-null";
@@ -141,6 +145,37 @@ public record TypeGraph(SortedMap<String, Type> types) {
     /** The member of the choice of states that has this revision of a kind's state (ADR 0079). */
     public static String revision(String kind, int revision) {
         return revision == 1 ? kind : kind + REVISION + revision;
+    }
+
+    /** The kind of entity in a member of a role's choice. */
+    public static String kindOf(String member) {
+        int at = member.indexOf(REVISION);
+        return at < 0 ? member : member.substring(0, at);
+    }
+
+    /** The revision in a member of the choice of states. */
+    public static int revisionOf(String member) {
+        int at = member.indexOf(REVISION);
+        return at < 0 ? 1 : Integer.parseInt(member.substring(at + 1));
+    }
+
+    /** The kinds of entity, in the order of their names; empty for any other state machine. */
+    public List<String> kinds() {
+        return states().map(TypeGraph::kindOf).distinct().sorted().toList();
+    }
+
+    /** The revisions of that kind's state, ascending; empty without the kind. */
+    public List<Integer> revisions(String kind) {
+        return states().filter(member -> kindOf(member).equals(kind))
+                .map(TypeGraph::revisionOf)
+                .sorted()
+                .toList();
+    }
+
+    private Stream<String> states() {
+        return STATE.equals(roles().get(STATE))
+                ? types.get(STATE).members().keySet().stream()
+                : Stream.empty();
     }
 
     /**

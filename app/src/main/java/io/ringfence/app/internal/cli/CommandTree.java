@@ -14,6 +14,7 @@ import io.ringfence.app.internal.demo.DemoCommand;
 import io.ringfence.app.internal.entities.EntityCommands;
 import io.ringfence.app.internal.entities.EraseCommand;
 import io.ringfence.app.internal.entities.PurgeCommand;
+import io.ringfence.app.internal.entities.RewriteCommand;
 import io.ringfence.app.internal.node.NodeCommand;
 import io.ringfence.app.internal.recovery.EmptyReplicaCommand;
 import io.ringfence.app.internal.recovery.JournalCommand;
@@ -72,6 +73,7 @@ final class CommandTree {
                     Map.entry("health", GroupCommands.Health.class),
                     Map.entry("snapshot", GroupCommands.Snapshot.class),
                     Map.entry("purge", PurgeCommand.class),
+                    Map.entry("rewrite", RewriteCommand.class),
                     Map.entry("activate", GroupCommands.Activate.class),
                     Map.entry("backup", BackupCommand.class),
                     Map.entry("restore", RecoveryCommands.Restore.class),

@@ -16,6 +16,7 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.internal.node.calls.Purge;
+import io.ringfence.internal.node.calls.Rewrite;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * {@code /v1/purge} and {@code /v1/erase}: respond with a line of progress each second, and last
- * with the outcome.
+ * {@code /v1/purge}, {@code /v1/erase} and {@code /v1/rewrite}: respond with a line of progress
+ * each second, and last with the outcome.
  */
 record PurgeRoute(HttpSettings settings, HostedPartitions<?, ?> hosted) {
     private static final Body.Limit BODY = Body.Limit.of("the keys of an erasure", 2 << 20);
@@ -44,6 +45,7 @@ record PurgeRoute(HttpSettings settings, HostedPartitions<?, ?> hosted) {
         routes.on("POST", "/v1/purge", Access.ADMIN, this::purge);
         if (!Internals.of(hosted).kindNames().isEmpty()) {
             routes.on("POST", "/v1/erase", Access.ADMIN, this::erase);
+            routes.on("POST", "/v1/rewrite", Access.ADMIN, this::rewrite);
         }
     }
 
@@ -87,11 +89,32 @@ record PurgeRoute(HttpSettings settings, HostedPartitions<?, ?> hosted) {
     }
 
     private static JsonObject erased(Purge.Report report) {
+        return ended(report)
+                .and("outOfReach", report.outOfReach())
+                .and("historyRows", report.historyRows());
+    }
+
+    private CompletionStage<Response> rewrite(Request request) {
+        String kind = request.query("kind").orElse("");
+        Rewrite.Goal goal =
+                switch (request.query("goal").orElse("convert")) {
+                    case "convert" -> Rewrite.Goal.CONVERT;
+                    case "remove" -> Rewrite.Goal.REMOVE;
+                    case "reopen" -> Rewrite.Goal.REOPEN;
+                    default -> throw Refusal.badRequest("goal must be convert, remove or reopen");
+                };
+        Duration within = within(request);
+        Purge rewrite =
+                Refusal.validated(() -> Internals.of(hosted).startRewrite(kind, goal, within));
+        int revision = Internals.of(hosted).kind(kind).orElseThrow().states().last();
+        return CompletableFuture.completedFuture(
+                lines(rewrite, report -> ended(report).and("revision", revision)));
+    }
+
+    private static JsonObject ended(Purge.Report report) {
         return JsonObject.with("outcome", report.remaining().isEmpty() ? "done" : "incomplete")
                 .and("remaining", report.remaining())
-                .and("outOfReach", report.outOfReach())
-                .and("entities", report.entities())
-                .and("historyRows", report.historyRows());
+                .and("entities", report.entities());
     }
 
     private static Response lines(Purge purge, Function<Purge.Report, JsonObject> last) {

@@ -239,13 +239,19 @@ final class Erasure {
                                         k -> new Kept(k.partition(), k.outbox(), "", k.dead()),
                                         LinkedHashMap::new,
                                         Collectors.mapping(Kept::id, Collectors.toList())));
-        byPlace.forEach((place, events) -> remaining.add(describe(place, events)));
+        byPlace.forEach(
+                (place, events) ->
+                        remaining.add(
+                                describe(
+                                        place,
+                                        waits.partitions().host().nameOf(place.partition()),
+                                        events)));
     }
 
-    private String describe(Kept place, List<String> events) {
+    /** A sentence on those events of an outbox, with the remedy. */
+    static String describe(Kept place, String partition, List<String> events) {
         String outbox = place.outbox();
         boolean messages = Envelope.holdsCommands(outbox);
-        String partition = waits.partitions().host().nameOf(place.partition());
         if (!place.dead() && !outbox.equals(Envelope.HELD)) {
             return undelivered(outbox, partition, messages ? "messages" : "events", some(events));
         }

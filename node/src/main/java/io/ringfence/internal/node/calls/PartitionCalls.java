@@ -67,6 +67,8 @@ public final class PartitionCalls {
                     Map.entry(FeedErasure.Request.class, "erase-records"),
                     Map.entry(PurgeRounds.Request.class, "share-purge"),
                     Map.entry(JournalSamples.class, "resample"),
+                    Map.entry(MarkCall.class, "mark-kind"),
+                    Map.entry(RemovalCheck.class, "check-removal"),
                     Map.entry(LeaderTransfers.Request.class, "transfer"));
 
     private static final ObjectMapper JSON =

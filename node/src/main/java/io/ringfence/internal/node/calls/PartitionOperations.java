@@ -118,14 +118,36 @@ public final class PartitionOperations<C, R> {
         Set<String> ids = new LinkedHashSet<>();
         keys.forEach(
                 (kind, all) -> {
-                    if (kind(kind).isEmpty()) {
-                        throw new IllegalArgumentException(
-                                "the kind must be one of the group's: " + kindNames());
-                    }
+                    requireKind(kind);
                     all.forEach(key -> ids.add(EntityIds.of(kind, key)));
                 });
         if (ids.isEmpty()) throw new IllegalArgumentException("an erasure needs at least one key");
         return Purge.erase(purges, ids, within);
+    }
+
+    /**
+     * Starts {@code ringfence rewrite}, and reports its progress.
+     *
+     * @throws IllegalArgumentException if the group lacks the kind, or there is nothing to convert
+     */
+    public Purge startRewrite(String name, Rewrite.Goal goal, Duration within) {
+        Kind<?, ?, ?, ?> kind = requireKind(name);
+        if (goal == Rewrite.Goal.CONVERT && kind.states().last() == 1) {
+            throw new IllegalArgumentException(
+                    "the kind "
+                            + name
+                            + " has no migration, so there is nothing to convert. To remove an"
+                            + " empty kind, add --remove");
+        }
+        return Purge.rewrite(purges, kind, goal, within);
+    }
+
+    private Kind<?, ?, ?, ?> requireKind(String name) {
+        return kind(name)
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "the kind must be one of the group's: " + kindNames()));
     }
 
     /** A trial has none, because their databases belong to the group that it copies. */

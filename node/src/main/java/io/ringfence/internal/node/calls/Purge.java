@@ -3,6 +3,7 @@ package io.ringfence.internal.node.calls;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.entity.internal.Kind;
 import io.ringfence.internal.replica.table.TableDefinition;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One purge or erasure in a group with partitions, on a thread of its own (ADR 0083). */
+/** One purge, erasure or rewrite in a group with partitions, on a thread of its own (ADR 0083). */
 public final class Purge {
     private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
 
@@ -43,7 +44,7 @@ public final class Purge {
     /**
      * @param remaining a sentence for each place that may still have the data, and its remedy
      * @param outOfReach likewise, for the copies that no erasure can remove
-     * @param entities how many entities an erasure has deleted
+     * @param entities how many entities an erasure has deleted, or a rewrite has converted
      * @param historyRows how many rows of histories it has deleted
      */
     public record Report(
@@ -69,6 +70,13 @@ public final class Purge {
     public static Purge erase(Host host, Set<String> ids, Duration within) {
         Purge purge = new Purge("erasure", host, within);
         return purge.start(new Erasure(purge.waits, host, ids)::run);
+    }
+
+    /** Converts, removes or reopens that kind of the group. */
+    public static Purge rewrite(
+            Host host, Kind<?, ?, ?, ?> kind, Rewrite.Goal goal, Duration within) {
+        Purge purge = new Purge("rewrite", host, within);
+        return purge.start(() -> new Rewrite(purge.waits, kind).run(goal));
     }
 
     private Purge start(Supplier<Report> work) {

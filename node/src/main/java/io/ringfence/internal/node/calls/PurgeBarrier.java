@@ -149,6 +149,19 @@ final class PurgeBarrier {
         return List.copyOf(kept);
     }
 
+    /** A sentence for each history that keeps those entries, and that no leader writes. */
+    List<String> unhandledHistories() {
+        List<String> kept = new ArrayList<>();
+        for (PartitionStatus status : statuses) {
+            status.outboxes().stream()
+                    .filter(
+                            outbox ->
+                                    isTable(outbox) && !outbox.handled() && hasOld(status, outbox))
+                    .forEach(outbox -> kept.add(unhandledHistory(outbox.name(), status.name())));
+        }
+        return kept;
+    }
+
     static String unhandledHistory(String consumer, String partition) {
         return ("%1$s of %2$s keeps decisions for a history that the leader's node does not write."
                         + " Add the table to all nodes, or run ringfence outbox remove %1$s")

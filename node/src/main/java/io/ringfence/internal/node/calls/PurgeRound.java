@@ -42,6 +42,17 @@ final class PurgeRound {
     }
 
     Purged run() {
+        List<EntryId> ends = compact();
+        List<String> external = new ArrayList<>();
+        // One at a time, so that the others take the writes.
+        for (String node : waits.nodes()) {
+            if (!scrub(node)) external.add(node);
+        }
+        return new Purged(ends, external, keepsKeys);
+    }
+
+    /** Leaves the files of the databases as they are. Returns the last purged entries. */
+    List<EntryId> compact() {
         PurgeBarrier barrier = new PurgeBarrier(waits);
         barrier.awaitTables();
         waits.show("watches to catch up");
@@ -50,12 +61,7 @@ final class PurgeRound {
         waits.until(() -> left(check));
         // Meanwhile a new replica may have copied from one that was checked after it.
         waits.until(() -> left(check));
-        List<String> external = new ArrayList<>();
-        // One at a time, so that the others take the writes.
-        for (String node : waits.nodes()) {
-            if (!scrub(node)) external.add(node);
-        }
-        return new Purged(barrier.ends(), external, keepsKeys);
+        return barrier.ends();
     }
 
     private List<PurgeCheck.Marker> mark(PurgeBarrier barrier) {

@@ -7,6 +7,7 @@ import io.ringfence.internal.node.partition.PartitionsView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,11 @@ final class PurgeWaits {
         this.current = current;
         this.end = end;
         this.cancelled = cancelled;
+    }
+
+    /** For cleaning up after these waits have ended. */
+    PurgeWaits anew(Duration within) {
+        return new PurgeWaits(current, Deadline.after(within), () -> false);
     }
 
     PartitionCalls calls() {
@@ -110,6 +116,11 @@ final class PurgeWaits {
             show(String.join("; ", left.subList(0, named)) + more);
             pause(POLL);
         }
+    }
+
+    /** Fails like a wait, if the work was cancelled or its time is over. */
+    void requireTime() {
+        get(CompletableFuture.completedFuture(null));
     }
 
     void pause(Duration time) {

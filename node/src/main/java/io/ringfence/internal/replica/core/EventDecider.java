@@ -358,7 +358,7 @@ public record EventDecider<S, C>(
     public EventDecider<S, C> readBy(TypeReaders readers) {
         if (readers.equals(types.readers())) return this;
         return new EventDecider<>(
-                machine.readBy(readers.shapes()),
+                machine.readBy(readers),
                 sizes,
                 metrics,
                 shared,

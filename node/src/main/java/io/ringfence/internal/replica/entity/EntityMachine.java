@@ -27,14 +27,12 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.internal.replica.entity.store.EntitySnapshots;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.effects.EncodedDecision;
 import io.ringfence.protocol.internal.effects.Subscription;
 import io.ringfence.protocol.internal.types.TypeGraph;
+import io.ringfence.protocol.internal.types.TypeReaders;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -56,8 +54,7 @@ public final class EntityMachine
     private final Kinds kinds;
     private final BooleanSupplier logsAllEvents;
 
-    /** The revision in which each kind's states are stored, if other nodes may lack the last. */
-    private final Map<String, Integer> revisions;
+    private final WriteRules revisions;
 
     private final boolean expectsHistory;
     private final DecodedStates decoded;
@@ -65,7 +62,7 @@ public final class EntityMachine
     private EntityMachine(
             Kinds kinds,
             BooleanSupplier logsAllEvents,
-            Map<String, Integer> revisions,
+            WriteRules revisions,
             boolean expectsHistory,
             DecodedStates decoded) {
         this.decoded = decoded;
@@ -84,7 +81,7 @@ public final class EntityMachine
         return new EntityMachine(
                 kinds,
                 () -> true,
-                Map.of(),
+                WriteRules.NONE,
                 false,
                 new DecodedStates(DECODED_BYTES, DECODED_BYTES));
     }
@@ -178,12 +175,16 @@ public final class EntityMachine
     }
 
     private int revision(Kind<?, ?, ?, ?> kind) {
-        return revisions.getOrDefault(kind.name(), kind.states().last());
+        return revisions.revision(kind);
     }
 
     private Decision<EntityEvent, EntityReply> decideRepair(EntityMap entities, Repair repair) {
         Kind<?, ?, ?, ?> kind = kinds.ofId(repair.id());
-        return new RepairedEntity<>(kind, new EntityWrite(entities, repair.id()), revision(kind))
+        return new RepairedEntity<>(
+                        kind,
+                        new EntityWrite(entities, repair.id()),
+                        revision(kind),
+                        revisions.marks().floor(kind.name()))
                 .decide(repair);
     }
 
@@ -322,7 +323,8 @@ public final class EntityMachine
         }
         if (value instanceof EntityEvent event) {
             Kind<?, ?, ?, ?> kind = kinds.ofId(event.id());
-            if (role.equals(ReleaseTypes.STATE) && isChange(event) && event.value().length > 0) {
+            if (role.equals(ReleaseTypes.STATE)) {
+                if (!isChange(event) || event.value().length == 0) return Optional.empty();
                 RevisedJson state = RevisedJson.of(StoredEntity.of(event.value()).state());
                 return Optional.of(
                         new KindTypes.Part(
@@ -357,6 +359,8 @@ public final class EntityMachine
     @Override
     public <S> EncodedDecision<S> limited(
             S before, EncodedDecision<S> decided, SizeLimits limits, LargeEntities large) {
+        Optional<String> closed = revisions.whyClosed(decided);
+        if (closed.isPresent()) return EncodedDecision.refused(closed.get(), before);
         return new LargeDecisions(codec(), limits, large).limited(before, decided);
     }
 
@@ -420,9 +424,8 @@ public final class EntityMachine
     }
 
     @Override
-    public EntityMachine readBy(List<TypeShape> readers) {
-        Map<String, Integer> known = new HashMap<>();
-        kinds.all().forEach(kind -> known.put(kind.name(), kind.states().lastOf(readers)));
+    public EntityMachine readBy(TypeReaders readers) {
+        WriteRules known = WriteRules.of(kinds, readers);
         return new EntityMachine(kinds, logsAllEvents, known, expectsHistory, decoded);
     }
 

@@ -39,12 +39,15 @@ public record EntityRange(List<Item> items, boolean more, String lastKey) {
         return read(entities, new Scan(kind, prefix, after, limit, 1, Scan.Form.STATES), bytesMax);
     }
 
-    /** Only an export has the entities without a state. */
+    /** Only an export and a rewrite get the entities without a state. */
     static EntityRange read(EntityMap entities, Scan scan, int bytesMax) {
         String kind = scan.kind();
         String prefix = scan.prefix();
         String after = scan.after();
-        boolean exports = scan.form() == Scan.Form.EXPORT || scan.form() == Scan.Form.LINES;
+        boolean exports =
+                scan.form() == Scan.Form.EXPORT
+                        || scan.form() == Scan.Form.LINES
+                        || scan.form() == Scan.Form.REVISIONS;
         String first = after.compareTo(prefix) < 0 ? prefix : after + '\0';
         String start = kind + '/' + prefix;
         Iterator<Map.Entry<String, byte[]>> rest = entities.from(kind + '/' + first);

@@ -20,13 +20,18 @@ import java.util.SortedMap;
  * One entity during a {@link Repair}. Its old state may be unreadable.
  *
  * @param revision the last one in which the new state may be stored
+ * @param floor the earliest such revision
  */
-record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision) {
+record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision, int floor) {
     Decision<EntityEvent, EntityReply> decide(Repair repair) {
         if (repair instanceof Repair.Import line) return decideImport(line);
         if (repair instanceof Repair.Replace c) {
             require(c.digest());
             return store(Optional.of(kind.states().stored(entity.id(), c.state())));
+        }
+        if (repair instanceof Repair.Rewrite) {
+            boolean earlier = stored().state().length > 0 && stored().revision() < floor;
+            return store(Optional.of(stored().state()).filter(any -> earlier).map(RevisedJson::of));
         }
         if (repair instanceof Repair.Erase) {
             entity.setCount(0);
@@ -154,9 +159,12 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
         return entity.effects().persist(event, Repaired.CHANGED);
     }
 
-    /** An earlier revision is kept, as by a restore, so that a corrected conversion reaches it. */
+    /**
+     * Until a rewrite, an earlier revision is kept, as by a restore, so that a corrected conversion
+     * reaches it.
+     */
     private byte[] written(RevisedJson given) {
-        if (given.revision() <= revision) return given.stored();
+        if (given.revision() >= floor && given.revision() <= revision) return given.stored();
         S state = kind.states().read(entity.id(), given);
         return kind.states().write(entity.id(), state, revision, stored().state());
     }

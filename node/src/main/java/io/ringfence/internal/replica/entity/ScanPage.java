@@ -51,6 +51,7 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
     private byte[] value(EntityRange.Item stored, PendingEffects effects, int room) {
         return switch (scan.form()) {
             case KEYS -> Frames.NONE;
+            case REVISIONS -> Frames.bytes(Integer.toString(stored.stored().revision()));
             case STATES -> forClient(id(stored.key()), stored.state());
             case LINES, EXPORT ->
                     new ExportLine(kind, stored)

@@ -95,6 +95,11 @@ public record StoredEntity(byte[] state, SortedMap<String, Long> timers, long se
         }
     }
 
+    /** 0 without a state. */
+    int revision() {
+        return state.length == 0 ? 0 : RevisedJson.of(state).revision();
+    }
+
     /** What a deletion has left is no entity. */
     public boolean exists() {
         return state.length > 0 || !timers.isEmpty();

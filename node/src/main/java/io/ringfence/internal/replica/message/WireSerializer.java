@@ -33,6 +33,8 @@ import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.message.Message;
 import io.ringfence.protocol.internal.message.Response;
 import io.ringfence.protocol.internal.message.SnapshotChunkMessage;
+import io.ringfence.protocol.internal.types.KindMarks;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +77,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     entry(Operation.Command.class, "W1:Submit"),
                     entry(Operation.Confirm.class, "W1:Confirm"),
                     entry(Operation.Mark.class, "W1:Mark"),
+                    entry(Operation.MarkKind.class, "W1:MarkKind"),
                     entry(Operation.Members.class, "W1:ChangeMembers"),
                     entry(Operation.OpenSession.class, "W1:OpenSession"),
                     entry(Operation.Promote.class, "W1:Promote"),
@@ -195,6 +198,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case "W1:Acknowledge" -> request(bytes, WireSerializer::acknowledge);
             case "W1:OpenSession" -> order(bytes, new Operation.OpenSession());
             case "W1:Mark" -> mark(bytes);
+            case "W1:MarkKind" -> request(bytes, WireSerializer::markKind);
             case "W1:Activate" -> order(bytes, new Operation.Activate());
             case "W1:Promote" -> order(bytes, new Operation.Promote());
             case "W1:StepDown" -> order(bytes, new Operation.StepDown());
@@ -265,7 +269,9 @@ public final class WireSerializer extends SerializerWithStringManifest {
         if (operation instanceof Operation.CloseSession) {
             return withPayload(m).setByLease(false).setCloses(true);
         }
-        if (operation.isAboutMembers() || operation instanceof Operation.Acknowledge) {
+        if (operation.isAboutMembers()
+                || operation instanceof Operation.Acknowledge
+                || operation instanceof Operation.MarkKind) {
             return withPayload(m);
         }
         long purged = operation instanceof Operation.Mark mark ? mark.purgesUpTo().value() : 0;
@@ -327,6 +333,11 @@ public final class WireSerializer extends SerializerWithStringManifest {
         // Rejected here, because an undecodable request would crash the leader.
         MembersFormat.change(r.getId(), payload);
         return new Operation.ChangeMembers(payload);
+    }
+
+    private static Operation markKind(WireProto.Request r, Payload payload) {
+        String text = new String(payload.toByteArray(), StandardCharsets.UTF_8);
+        return new Operation.MarkKind(KindMarks.Change.parse(text));
     }
 
     private static Operation acknowledge(WireProto.Request r, Payload payload) {

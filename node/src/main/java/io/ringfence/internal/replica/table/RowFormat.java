@@ -50,7 +50,8 @@ final class RowFormat<S> {
         TypeShape written = Rollback.is(own.shape(), active) ? own.shape() : active;
         this.layout = layout(written).or(() -> layout(own.shape())).orElseThrow();
         this.revision = kind.states().lastOf(active.isEmpty() ? List.of() : List.of(active));
-        var type = kind.types().revisionsOf(ReleaseTypes.STATE).get(revision - 1);
+        var type =
+                kind.types().revisionsOf(ReleaseTypes.STATE).get(revision - kind.states().first());
         this.writer = own.wholeStates(type, active);
     }
 
@@ -60,10 +61,10 @@ final class RowFormat<S> {
      */
     private Optional<String> layout(TypeShape shape) {
         TypeGraph all = TypeGraph.parse(shape.text());
+        List<Integer> revisions = all.revisions(kind.name());
+        if (revisions.isEmpty()) return Optional.empty();
+        int last = revisions.get(revisions.size() - 1);
         TypeGraph.Type states = all.types().get(ReleaseTypes.STATE);
-        if (states == null || !states.members().containsKey(kind.name())) return Optional.empty();
-        int last = 1;
-        while (states.members().containsKey(TypeGraph.revision(kind.name(), last + 1))) last++;
         String root = states.members().get(TypeGraph.revision(kind.name(), last));
         SortedMap<String, String> role = new TreeMap<>();
         role.put(ReleaseTypes.STATE, root);

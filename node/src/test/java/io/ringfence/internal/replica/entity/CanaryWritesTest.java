@@ -15,6 +15,7 @@ import io.ringfence.entity.internal.Repair.Replaces;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.internal.types.TypeReaders;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -100,7 +101,11 @@ class CanaryWritesTest {
             this.release = release;
             release.migration = migration;
             EntityMachine before = EntityMachine.of(List.of(previous));
-            leader = EntityMachine.of(List.of(release)).readBy(List.of(before.types().shape()));
+            leader =
+                    EntityMachine.of(List.of(release))
+                            .readBy(
+                                    new TypeReaders(
+                                            List.of(before.types().shape()), "", List.of()));
             commit(before.decide(entities, CONTEXT, new Write(false)));
         }
 

@@ -25,6 +25,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.types.Rollback;
 import io.ringfence.protocol.internal.types.TypeComparison;
+import io.ringfence.protocol.internal.types.TypeReaders;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -125,7 +126,8 @@ class EvolvingKindsTest {
     @Test
     void aStateIsStoredInTheLastRevisionThatAllReadersHave() {
         assertThat(rewritten(migrated.machine(), "4")).isEqualTo("rev2 {\"items\":3}");
-        EntityMachine besideFirst = migrated.machine().readBy(List.of(after(first)));
+        EntityMachine besideFirst =
+                migrated.machine().readBy(new TypeReaders(List.of(after(first)), "", List.of()));
         assertThat(rewritten(besideFirst, "rev2 {\"items\":3}")).isEqualTo("4");
         for (String lossy : List.of("rev2 {\"items\":5}", "rev2 {}")) {
             assertThatThrownBy(() -> rewritten(besideFirst, lossy))

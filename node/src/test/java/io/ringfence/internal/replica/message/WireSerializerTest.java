@@ -46,6 +46,7 @@ import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.format.Feature;
 import io.ringfence.protocol.internal.log.LogPosition;
 import io.ringfence.protocol.internal.message.Response;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.values.SnapshotId;
 import io.ringfence.protocol.internal.values.Standing;
 import java.io.IOException;
@@ -104,6 +105,7 @@ class WireSerializerTest {
         operations.add(new Operation.Promote());
         operations.add(new Operation.StepDown());
         operations.add(new Operation.Activate());
+ operations.add(new Operation.MarkKind(KindMarks.Change.parse("FLOOR cart 2")));
         operations.add(new Operation.Members());
         for (MemberChange change : changes()) {
             Payload encoded = MembersFormat.encode(change, Optional.of(EntryId.of(3, 4)));

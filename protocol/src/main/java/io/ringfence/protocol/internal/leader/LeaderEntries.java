@@ -9,6 +9,7 @@ import io.ringfence.protocol.internal.log.Content;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.log.Log;
 import io.ringfence.protocol.internal.replica.SafetyRules;
+import io.ringfence.protocol.internal.types.KindMarks;
 import java.util.Optional;
 
 /** Appends the leader's own entries to its log, with their epoch and replicated time. */
@@ -69,6 +70,19 @@ final class LeaderEntries {
             step.appended();
             if (first) readiness.start(step);
         }
+        LeaderTypes.updateReaders(rules, step);
+        return entry;
+    }
+
+    /** Returns the entry that records those marks. Each later decision obeys them. */
+    EntryId mark(LeaderStep step, KindMarks marks) {
+        Log log = step.replication().log();
+        EntryId entry =
+                append(
+                        step,
+                        new Content.VersionRaised(
+                                log.version(), log.format(), false, marks.in(log.shape())));
+        step.appended();
         LeaderTypes.updateReaders(rules, step);
         return entry;
     }

@@ -10,6 +10,7 @@ import io.ringfence.protocol.internal.message.Local.GroupRelease;
 import io.ringfence.protocol.internal.message.Local.Hold;
 import io.ringfence.protocol.internal.message.Local.LeaseRead;
 import io.ringfence.protocol.internal.message.Local.LocalReplicaFailed;
+import io.ringfence.protocol.internal.message.Local.MarkKind;
 import io.ringfence.protocol.internal.message.Local.MarkSnapshot;
 import io.ringfence.protocol.internal.message.Local.OpenSession;
 import io.ringfence.protocol.internal.message.Local.Promote;
@@ -197,6 +198,7 @@ public final class LeaderRules {
         else if (message instanceof CloseSession m) admission.onCloseSession(step, m);
         else if (message instanceof MarkSnapshot m) admission.onMark(step, m);
         else if (message instanceof Activate m) activation.onActivate(step, m);
+        else if (message instanceof MarkKind m) activation.onMarkKind(step, m);
         else if (message instanceof GroupRelease m) activation.onGroupRelease(step, m);
         else if (message instanceof Promote) election.onPromote(step);
         else if (message instanceof ChangeMembers m) replication.onChangeMembers(step, m);

@@ -5,6 +5,7 @@ import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.log.SpeculativeState;
 import io.ringfence.protocol.internal.message.Local.GroupRelease;
 import io.ringfence.protocol.internal.replica.SafetyRules;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.types.TypeComparison;
 import io.ringfence.protocol.internal.types.TypeReaders;
 import io.ringfence.protocol.internal.values.Program;
@@ -37,7 +38,8 @@ final class LeaderTypes {
         return new TypeReaders(
                 List.copyOf(shapes),
                 remedy(step),
-                LeaderVersions.members(step, p -> p.shape().hasTypesOf(own)));
+                LeaderVersions.members(step, p -> p.shape().hasTypesOf(own)),
+                rules.limitsWrites(KindMarks.of(step.replication().log().shape())));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.internal.TypeShape;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.values.Invariants;
 import io.ringfence.protocol.internal.values.Readmission;
 import java.util.ArrayList;
@@ -397,7 +398,10 @@ public final class Log {
 
     private static void checkRises(
             int version, int format, TypeShape shape, Content.VersionRaised raised) {
-        boolean other = raised.format() > format || !raised.shape().hasTypesOf(shape);
+        boolean other =
+                raised.format() > format
+                        || !raised.shape().hasTypesOf(shape)
+                        || !KindMarks.of(raised.shape()).equals(KindMarks.of(shape));
         int lowest = other ? version : version + 1;
         Invariants.check(raised.version() >= lowest, "versions rise along a log", version, raised);
         Invariants.check(raised.format() >= format, "data formats never fall", format, raised);

@@ -11,6 +11,7 @@ import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.effects.Metadata;
 import io.ringfence.protocol.internal.log.ChunkRanges;
 import io.ringfence.protocol.internal.log.Snapshot;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.values.Failure;
 import io.ringfence.protocol.internal.values.SnapshotId;
 import java.util.List;
@@ -64,6 +65,9 @@ public sealed interface Local extends Message {
 
     /** To a leader: an operator activates the release that all members run. */
     record Activate(long request) implements Local {}
+
+    /** To a leader: a rewrite changes the marks of a kind of entity (ADR 0094). */
+    record MarkKind(long request, KindMarks.Change change) implements Local {}
 
     /**
      * To the leader of a partition: what the whole group has activated. The partition follows that,

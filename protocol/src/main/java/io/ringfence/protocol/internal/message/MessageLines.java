@@ -53,6 +53,9 @@ public final class MessageLines {
             return "LeaseRead #" + m.request() + " now=" + m.nowMillis();
         }
         if (message instanceof Local.Activate m) return "Activate request=" + m.request();
+        if (message instanceof Local.MarkKind m) {
+            return "MarkKind request=" + m.request() + " " + m.change().text();
+        }
         if (message instanceof Local.GroupRelease m) {
             return "GroupRelease version="
                     + m.version()

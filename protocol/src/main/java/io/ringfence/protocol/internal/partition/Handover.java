@@ -10,6 +10,7 @@ import io.ringfence.protocol.internal.effects.FeedStream;
 import io.ringfence.protocol.internal.effects.PendingEffects;
 import io.ringfence.protocol.internal.log.LogPosition;
 import io.ringfence.protocol.internal.replica.GroupRecovery;
+import io.ringfence.protocol.internal.types.KindMarks;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -146,7 +147,9 @@ public record Handover(SortedMap<Integer, EventId> retired) {
                         each ->
                                 each.version() == one.version()
                                         && each.format() == one.format()
-                                        && each.shape().equals(one.shape()));
+                                        && KindMarks.NONE
+                                                .in(each.shape())
+                                                .equals(KindMarks.NONE.in(one.shape())));
     }
 
     /** The first entry of a new partition. No entity sees its ids, or either clock, go back. */
@@ -167,7 +170,8 @@ public record Handover(SortedMap<Integer, EventId> retired) {
                         List.of(),
                         one.format(),
                         stampMillis - max(former, LogPosition::steadyMillis),
-                        one.shape())
+                        KindMarks.common(former.stream().map(LogPosition::shape).toList())
+                                .in(one.shape()))
                 .movedTo(GroupRecovery.firstEntryId(Term.ZERO, last, wallMillis));
     }
 

@@ -15,6 +15,7 @@ import io.ringfence.protocol.internal.log.LogPosition;
 import io.ringfence.protocol.internal.replica.Event;
 import io.ringfence.protocol.internal.replica.GroupRecovery;
 import io.ringfence.protocol.internal.replica.ReplicaState;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.types.TypeComparison;
 import io.ringfence.protocol.internal.values.Roster;
 import java.util.ArrayList;
@@ -122,8 +123,11 @@ public final class RecoveryRules {
         if (newest.shape().isEmpty()) return restoreTable(table.nonce(), wallMillis);
         Term term = GroupRecovery.firstEntryId(Term.ZERO, EntryId.ZERO, wallMillis).epoch();
         Incarnation first = Incarnation.first(table.nonce());
+        TypeShape shape =
+                KindMarks.common(saved.stream().map(LogPosition::shape).toList())
+                        .in(newest.shape());
         Content release =
-                new Content.VersionRaised(newest.version(), newest.format(), false, newest.shape());
+                new Content.VersionRaised(newest.version(), newest.format(), false, shape);
         Entry entry = Entry.of(new EntryId(term, Index.of(1)), 0, release);
         return List.of(
                 new Event.Started(first),

@@ -27,6 +27,7 @@ import io.ringfence.protocol.internal.message.LogRoom;
 import io.ringfence.protocol.internal.message.LogSummary;
 import io.ringfence.protocol.internal.message.Message;
 import io.ringfence.protocol.internal.message.Response;
+import io.ringfence.protocol.internal.types.KindMarks;
 import io.ringfence.protocol.internal.values.LeaderId;
 import io.ringfence.protocol.internal.values.LeaderPhase;
 import io.ringfence.protocol.internal.values.Moment;
@@ -515,6 +516,11 @@ public class SafetyRules extends OutboxSafetyRules {
      */
     public TypeShape shapeOfAbsent(Log log) {
         return log.shape();
+    }
+
+    /** A rewrite checks the data only once, so every later decision obeys its marks (ADR 0094). */
+    public KindMarks limitsWrites(KindMarks marks) {
+        return marks;
     }
 
     /** A member with another shape would be refused after the activation, so all have to agree. */
