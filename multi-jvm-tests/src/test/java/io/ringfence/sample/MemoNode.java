@@ -29,8 +29,11 @@ import java.util.TreeMap;
  * with a history, and a handler that keeps the table {@code copies}.
  */
 public final class MemoNode<S extends MemoNode.Versioned> {
-    /** The system property that selects the second release. */
-    public static final String MIGRATES = "memos.migrates";
+    /** The system property that selects the release, from 1 to 3. */
+    public static final String RELEASE = "memos.release";
+
+    /** The system property that adds the kind {@link Note}. */
+    public static final String NOTES = "memos.notes";
 
     private static final Duration WITHIN = Duration.ofMinutes(3);
     private static final int PAGE = 500;
@@ -81,7 +84,7 @@ public final class MemoNode<S extends MemoNode.Versioned> {
     }
 
     /** The second release migrates the state. */
-    public static final class Second extends Memo<Doubled> {
+    public static class Second extends Memo<Doubled> {
         @Override
         public Migration<Doubled> migration() {
             return Migration.from(Plain.class)
@@ -98,6 +101,42 @@ public final class MemoNode<S extends MemoNode.Versioned> {
         }
     }
 
+    /** The third release has dropped the step. */
+    public static final class Third extends Second {
+        @Override
+        public Migration<Doubled> migration() {
+            return Migration.from(2, Doubled.class);
+        }
+    }
+
+    /** A kind without entities. */
+    public static final class Note implements Entity<Long, Written, Written, Void> {
+        @Override
+        public String name() {
+            return "note";
+        }
+
+        @Override
+        public String key(Written command) {
+            return "only";
+        }
+
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Decision<Written, Void> decide(Long state, Context context, Written command) {
+            return Decision.persist(command, null);
+        }
+
+        @Override
+        public Long apply(Long state, Written event) {
+            return event.version();
+        }
+    }
+
     private final HostedPartitions<?, ?> partitions;
     private final EntityClient<S, Write, Long> memos;
 
@@ -109,8 +148,11 @@ public final class MemoNode<S extends MemoNode.Versioned> {
     /** The database of the arguments is that of the tables. */
     public static void main(String[] arguments) throws InterruptedException, IOException {
         SampleNode node = SampleNode.of(arguments);
-        if (Boolean.getBoolean(MIGRATES)) start(new Second(), Second.class, node);
-        else start(new First(), First.class, node);
+        switch (Integer.getInteger(RELEASE)) {
+            case 1 -> start(new First(), First.class, node);
+            case 2 -> start(new Second(), Second.class, node);
+            default -> start(new Third(), Third.class, node);
+        }
     }
 
     private static <S extends Versioned> void start(
@@ -124,7 +166,11 @@ public final class MemoNode<S extends MemoNode.Versioned> {
         pool.setMaximumPoolSize(3);
         pool.setConnectionTimeout(1_000);
         pool.setInitializationFailTimeout(-1);
-        var group = node.placed(Group.of("memos", kind));
+        var group =
+                node.placed(
+                        Boolean.getBoolean(NOTES)
+                                ? Group.of("memos", kind, new Note())
+                                : Group.of("memos", kind));
         StateTable<S> table =
                 StateTable.of("memos", type, pool)
                         .withHistory(Duration.ofDays(1))

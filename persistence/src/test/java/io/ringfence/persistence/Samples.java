@@ -567,7 +567,7 @@ public final class Samples {
                 new Local.Tick(1, 2, 3),
                 new Local.MarkSnapshot(8),
                 new Local.Activate(9),
- new Local.MarkKind(9, KindMarks.Change.parse("FLOOR cart 2")),
+                new Local.MarkKind(9, KindMarks.Change.parse("FLOOR cart 2")),
                 new Local.GroupRelease(2, 4, DataFormatSamples.SHAPE, List.of("r3")),
                 new Local.Promote(),
                 new Local.Propose(1, Payload.utf8("x")),

@@ -157,7 +157,7 @@ public final class Samples {
                         1, new Acknowledgement("out", EventId.ZERO), Optional.empty()));
         messages.add(new Local.MarkSnapshot(2));
         messages.add(new Local.Activate(5));
- messages.add(new Local.MarkKind(5, KindMarks.Change.parse("FLOOR cart 2")));
+        messages.add(new Local.MarkKind(5, KindMarks.Change.parse("FLOOR cart 2")));
         messages.add(
                 new Local.GroupRelease(2, Feature.OLDEST_FORMAT, TypeShape.NONE, List.of("r3")));
         messages.add(new Local.Promote());

@@ -9,9 +9,11 @@ import io.ringfence.api.Decision;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.Migration;
+import io.ringfence.internal.replica.entity.EntityMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,6 +152,44 @@ class EntityHistoryTest {
         assertThat(recorded()).contains("\"revision\":2,\"state\":3");
         assertFails(
                 new Cards.Noted(), "revision 2 of the state of card was removed: keep its step");
+    }
+
+    @Test
+    void aReleaseMayDropAStepThatAnEarlierOneHasAdded() throws IOException {
+        var finished =
+                new Cards.Card<Long>(Cards.Load::cents) {
+                    @Override
+                    public Migration<Long> migration() {
+                        return Migration.from(2, Long.class);
+                    }
+                };
+        assertFails(finished, "revision 1 of the state of card was removed");
+        check(migrating(Cards.First.State::cents)).run();
+
+        check(finished).run();
+
+        assertThat(recorded().lines().filter(line -> line.contains("\"state\"")))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("\"revision\":2"));
+        check(finished).run();
+        assertFails(new Cards.First(), "return Migration.from(2, State.class)");
+    }
+
+    @Test
+    void aKindIsRemovedOnlyByALineInTheFileOfTypes() throws IOException {
+        MachineCheck.ofEntities(Cards.First::new, Shop.Stock::new)
+                .commands(random -> new Shop.Stock.Add("tea", 1))
+                .seeds(1)
+                .history(new HistoryFolder(folder, true))
+                .run();
+        Cards.Noted noted = new Cards.Noted();
+        assertFails(noted, "rewrite stock --remove", "add the line \"removed: stock\"");
+        Path types = new HistoryFolder(folder, true).types(EntityMachine.class);
+        Files.writeString(types, "removed: stock\n", StandardOpenOption.APPEND);
+
+        check(noted).run();
+
+        assertThat(recorded() + Files.readString(types)).doesNotContain("stock");
     }
 
     private static final class Renamed extends Cards.First {

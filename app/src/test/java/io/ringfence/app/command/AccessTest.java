@@ -88,6 +88,7 @@ class AccessTest {
         "DELETE, /v1/entities/stock?key=coffee",
         "POST, /v1/purge?seconds=1",
         "POST, /v1/erase?seconds=1",
+        "POST, /v1/rewrite?seconds=1",
         "GET, /groups/shop-0/v1/backup",
         "POST, /v1/partitions/snapshot",
         "POST, /v1/partitions/freeze?timeout=x",

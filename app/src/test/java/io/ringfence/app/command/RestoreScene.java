@@ -117,9 +117,14 @@ final class RestoreScene extends TestHosts {
 
     /** Runs a command that must succeed on r1, and returns its standard output. */
     String online(String... line) {
-        String url = servers.get("r1").urlAt("127.0.0.1");
-        run(Exit.OK, Map.of("RINGFENCE_URL", url, "RINGFENCE_TIMEOUT", "30s"), Stream.of(line));
+        online(Exit.OK, line);
         return terminal.out();
+    }
+
+    /** Runs a command on r1, and returns its standard output and error. */
+    String online(int exit, String... line) {
+        String url = servers.get("r1").urlAt("127.0.0.1");
+        return run(exit, Map.of("RINGFENCE_URL", url, "RINGFENCE_TIMEOUT", "30s"), Stream.of(line));
     }
 
     /** Runs a command on a stopped node, and returns its output. */

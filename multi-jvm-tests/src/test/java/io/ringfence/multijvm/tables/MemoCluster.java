@@ -26,7 +26,8 @@ final class MemoCluster extends SampleCluster {
 
     private final Login database;
 
-    private boolean migrates;
+    private int release = 1;
+    private boolean notes;
 
     MemoCluster(TestCluster cluster, Login database, int partitions) {
         super(cluster, "memos", partitions);
@@ -54,12 +55,18 @@ final class MemoCluster extends SampleCluster {
                 Application.of(
                         MemoNode.class,
                         node -> arguments(node, node.dataDirectory(), Optional.of(database))),
-                "-D" + MemoNode.MIGRATES + "=" + migrates);
+                "-D" + MemoNode.RELEASE + "=" + release,
+                "-D" + MemoNode.NOTES + "=" + (notes && release < 3));
     }
 
-    /** Later starts run the second release. */
+    /** Later starts run the next release. */
     void release() {
-        migrates = true;
+        release++;
+    }
+
+    /** The releases before the third have a further kind. */
+    void withNotes() {
+        notes = true;
     }
 
     /** No fault hits the gateway, so each write has a known outcome. */

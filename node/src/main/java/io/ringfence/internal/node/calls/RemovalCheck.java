@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 record RemovalCheck(String kind, int partition, long end) implements PartitionCalls.Call<String[]> {
     private static final String KEPT =
             "events of %1$s are kept. Wait until they have expired, or deploy a release without its"
-                    + " retention(), and run ringfence outbox remove kept.%1$s";
+                    + " retention(), and run ringfence outbox shorten %1$s";
 
     private static final String UNDELIVERED =
             "%1$s has undelivered events %2$s. See ringfence outbox list. If no node has %1$s any"
@@ -80,14 +80,17 @@ record RemovalCheck(String kind, int partition, long end) implements PartitionCa
         if (!waiting.isEmpty()) {
             found.add(Erasure.describe(new Kept(partition, name, "", false), group, waiting));
         }
-        if (!dead.isEmpty())
+        if (!dead.isEmpty()) {
             found.add(Erasure.describe(new Kept(partition, name, "", true), group, dead));
+        }
     }
 
     private List<String> ids(Iterable<OutboxEvent> all, boolean messages) {
         List<String> ids = new ArrayList<>();
         for (OutboxEvent each : all) {
-            if (isOfKind(each.event().toByteArray(), messages)) { ids.add(each.id().toString()); }
+            if (isOfKind(each.event().toByteArray(), messages)) {
+                ids.add(each.id().toString());
+            }
         }
         return ids;
     }

@@ -156,7 +156,8 @@ public final class Rewrite {
             reopen(waits.anew(REOPENING), attempt);
             return "";
         } catch (PurgeWaits.Failure e) {
-            return (". The kind may still be closed (%s): to use it, run ringfence rewrite %s" + " --reopen")
+            return (". The kind may still be closed (%s): to use it, run ringfence rewrite %s"
+                            + " --reopen")
                     .formatted(e.getMessage(), kind);
         }
     }

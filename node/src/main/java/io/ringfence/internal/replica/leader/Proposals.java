@@ -31,8 +31,9 @@ final class Proposals {
             return new Local.MarkSnapshot(number, m.purgesUpTo());
         }
         if (operation instanceof Operation.Activate) return new Local.Activate(number);
-        if (operation instanceof Operation.MarkKind m)
-            { return new Local.MarkKind(number, m.change()); }
+        if (operation instanceof Operation.MarkKind m) {
+            return new Local.MarkKind(number, m.change());
+        }
         if (operation instanceof Operation.Members) return new Local.Read(number);
         if (operation instanceof Operation.ChangeMembers m) {
             return MembersFormat.change(number, m.payload());

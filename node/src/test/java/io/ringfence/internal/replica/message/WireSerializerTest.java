@@ -105,7 +105,7 @@ class WireSerializerTest {
         operations.add(new Operation.Promote());
         operations.add(new Operation.StepDown());
         operations.add(new Operation.Activate());
- operations.add(new Operation.MarkKind(KindMarks.Change.parse("FLOOR cart 2")));
+        operations.add(new Operation.MarkKind(KindMarks.Change.parse("FLOOR cart 2")));
         operations.add(new Operation.Members());
         for (MemberChange change : changes()) {
             Payload encoded = MembersFormat.encode(change, Optional.of(EntryId.of(3, 4)));

@@ -8,6 +8,7 @@ import io.ringfence.protocol.internal.message.Local;
 import io.ringfence.protocol.internal.message.MachineMessage;
 import io.ringfence.protocol.internal.message.MembershipMessage;
 import io.ringfence.protocol.internal.message.Message;
+import io.ringfence.protocol.internal.types.KindMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,14 @@ final class SimCalls {
 
     void activate(SimNode n) {
         world.leaders().tell(n, new Local.Activate(ledger.onInvoked()));
+    }
+
+    void closeKind(SimNode n, boolean closes) {
+        var change =
+                closes
+                        ? new KindMarks.Change(KindMarks.Step.CLOSED, SimRelease.KIND, 1)
+                        : new KindMarks.Change(KindMarks.Step.REOPENED, SimRelease.KIND, 1);
+        world.leaders().tell(n, new Local.MarkKind(ledger.onInvoked(), change));
     }
 
     void promote(SimNode n) {

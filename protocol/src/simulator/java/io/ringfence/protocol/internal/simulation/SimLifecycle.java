@@ -44,7 +44,9 @@ final class SimLifecycle {
             return false;
         }
         trace.line("! release " + n.release.number() + " of " + n + " is refused");
-        n.release = new SimRelease(needed, n.release.manual(), n.release.entities());
+        n.release =
+                new SimRelease(
+                        needed, n.release.manual(), n.release.entities(), n.release.marked());
         n.refused = true;
         return true;
     }

@@ -217,6 +217,11 @@ abstract class SimOperations {
         world().calls().activate(n);
     }
 
+    final void closeKind(SimNode n, boolean closes) {
+        recorded("close-kind", n, closes);
+        world().calls().closeKind(n, closes);
+    }
+
     final void read(SimNode n) {
         recorded("read", n);
         world().calls().read(n);

@@ -20,18 +20,26 @@ import java.util.Optional;
  * Release n has the kinds of events E1 to En, and the same version as all others.
  *
  * @param entities whether replicas decode no events, so that an active release can be rolled back
+ * @param marked whether the shape has {@link #KIND}, to which all events E1 to En belong
  */
-record SimRelease(int number, boolean manual, boolean entities) {
+record SimRelease(int number, boolean manual, boolean entities, boolean marked) {
     /** In a run without releases. */
-    static final SimRelease NONE = new SimRelease(0, false, false);
+    static final SimRelease NONE = new SimRelease(0, false, false, false);
 
-    private static final String WITHOUT_KINDS = "@ record\n events Event\nEvent choice\n";
+    /** The kind of entity that an operator closes and reopens. */
+    static final String KIND = "a";
+
+    private static final String STATES = "state choice\n " + KIND + " int\n";
+
+    private static final String WITHOUT_KINDS = "@ record\n events Event\n%sEvent choice\n";
 
     /** Only a shape with this type is remembered by its successors. */
     private static final String RECENT = TypeGraph.ABSENCES + " record\n";
 
     Program program() {
-        StringBuilder text = new StringBuilder(entities ? RECENT : "").append(WITHOUT_KINDS);
+        StringBuilder text =
+                new StringBuilder(entities ? RECENT : "")
+                        .append(WITHOUT_KINDS.formatted(marked ? " state state\n" + STATES : ""));
         for (int kind = 1; kind <= number; kind++) text.append(" E" + kind + " int\n");
         return new Program(
                 false, 1, Feature.HIGHEST_FORMAT, new TypeShape(text.toString()), manual);
@@ -49,11 +57,12 @@ record SimRelease(int number, boolean manual, boolean entities) {
     }
 
     Decider<EntryId> decider(SimGrowth.Decider plain) {
-        return number == 0 ? plain : new Typed(this, plain, List.of());
+        return number == 0 ? plain : new Typed(this, plain, List.of(), false);
     }
 
     /** A third of the commands and timers have an event of the release's newest kind. */
-    private record Typed(SimRelease release, SimGrowth.Decider plain, List<TypeShape> readers)
+    private record Typed(
+            SimRelease release, SimGrowth.Decider plain, List<TypeShape> readers, boolean closed)
             implements SimGrowth.Decider {
         @Override
         public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version) {
@@ -81,11 +90,13 @@ record SimRelease(int number, boolean manual, boolean entities) {
 
         @Override
         public Typed readBy(TypeReaders now) {
-            return now.shapes().equals(readers) ? this : new Typed(release, plain, now.shapes());
+            Typed next = new Typed(release, plain, now.shapes(), now.marks().isClosed(KIND));
+            return next.equals(this) ? this : next;
         }
 
         @Override
         public Optional<String> unreadable(EncodedDecision<EntryId> decision) {
+            if (closed && kindOf(decision.events()) > 0) return Optional.of("closed");
             TypeShape own = release.program().shape();
             return readers.stream()
                     .flatMap(reader -> TypeComparison.of(own, reader).gaps().stream())

@@ -1,5 +1,6 @@
 package io.ringfence.protocol.internal.simulation;
 
+import io.ringfence.protocol.internal.types.KindMarks;
 import java.util.SplittableRandom;
 
 /**
@@ -7,14 +8,19 @@ import java.util.SplittableRandom;
  * {@link ReleaseLedger} has the safety properties.
  */
 final class SimReleases implements SimFeature {
+    static final String MARKS = "kind marks";
+
     private static final String PASSES = "no command waits once all nodes run one release";
     private static final int STEPS_PER_DEPLOYMENT = 40;
+    private static final int STEPS_PER_MARK = 20;
 
     private final Simulation run;
     private final SplittableRandom chance;
     private final boolean active;
     private final boolean manual;
     private final boolean entities;
+    private final boolean marked;
+    private final SplittableRandom marks;
 
     /** The release that is being rolled out. */
     private int target = 2;
@@ -25,6 +31,8 @@ final class SimReleases implements SimFeature {
         this.active = run.draws().has("releases", 60) && run.settings().decides();
         this.manual = run.draws().has("manual activation", 40);
         this.entities = run.draws().has("entities", 35);
+        this.marked = run.draws().has(MARKS, 30);
+        this.marks = run.draws().of(MARKS);
     }
 
     /** Some groups bootstrap in the middle of a rollout. */
@@ -36,13 +44,14 @@ final class SimReleases implements SimFeature {
     private void deploy(SimNode n, int number) {
         boolean up = n.up;
         if (up) run.crash(n);
-        run.recorded("deploy", n, number, manual, entities);
-        n.release = new SimRelease(number, manual, entities);
+        run.recorded("deploy", n, number, manual, entities, marked);
+        n.release = new SimRelease(number, manual, entities, marked);
         if (up) run.start(n);
     }
 
     @Override
     public void onFaultyStep() {
+        if (active && marked && marks.nextInt(STEPS_PER_MARK) == 0) closeKind(marks.nextBoolean());
         if (!active || chance.nextInt(STEPS_PER_DEPLOYMENT) != 0) return;
         SimNode n = run.nodes().get(chance.nextInt(run.nodes().size()));
         if (n.release.number() < target) {
@@ -60,6 +69,18 @@ final class SimReleases implements SimFeature {
 
     private void activate() {
         run.leader().filter(n -> manual && run.runs(n)).ifPresent(run::activate);
+    }
+
+    private void closeKind(boolean closes) {
+        run.leader().filter(run::runs).ifPresent(n -> run.closeKind(n, closes));
+    }
+
+    private boolean isOpen() {
+        return run.leader()
+                .flatMap(n -> n.leader.replication())
+                .filter(r -> KindMarks.of(r.log().shape()).isEmpty())
+                .filter(r -> KindMarks.of(r.log().shape(r.commitIndex())).isEmpty())
+                .isPresent();
     }
 
     private boolean isActive() {
@@ -83,6 +104,11 @@ final class SimReleases implements SimFeature {
     @Override
     public void afterHealing() {
         if (!active) return;
+        for (long left = run.catchUpMillis(); marked && !isOpen(); left -= 500) {
+            Ledger.check(left > 0, PASSES, "the kind is not reopened" + run.summary());
+            closeKind(false);
+            run.pass(500);
+        }
         for (SimNode n : run.nodes()) {
             if (n.release.number() == target) continue;
             deploy(n, target);

@@ -470,6 +470,8 @@ public enum Mutant {
     ACTIVATED_BY_MAJORITY(ReleaseMutants.ACTIVATED_BY_MAJORITY),
     /** The shape of an earlier release is activated again. */
     ROLLBACK_ACTIVATED(ReleaseMutants.ROLLBACK_ACTIVATED),
+    /** A leader decides as if no rewrite had closed a kind. */
+    MARKS_IGNORED(ReleaseMutants.MARKS_IGNORED),
     /** A release is activated although that was left to an operator. */
     OPERATOR_NOT_AWAITED(ReleaseMutants.OPERATOR_NOT_AWAITED),
     /** A group serves and takes snapshots in an old data format, which is only replayed. */

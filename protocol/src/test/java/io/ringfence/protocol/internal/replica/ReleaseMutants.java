@@ -2,6 +2,7 @@ package io.ringfence.protocol.internal.replica;
 
 import io.ringfence.protocol.internal.TypeShape;
 import io.ringfence.protocol.internal.log.Log;
+import io.ringfence.protocol.internal.types.KindMarks;
 
 /** Mutants that each disable one of the rules of a rollout. */
 final class ReleaseMutants {
@@ -28,6 +29,14 @@ final class ReleaseMutants {
                 @Override
                 public boolean keepsLaterShape(boolean rollback) {
                     return false;
+                }
+            };
+
+    static final SafetyRules MARKS_IGNORED =
+            new SafetyRules() {
+                @Override
+                public KindMarks limitsWrites(KindMarks marks) {
+                    return KindMarks.NONE;
                 }
             };
 

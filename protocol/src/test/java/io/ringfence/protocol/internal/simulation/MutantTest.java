@@ -146,6 +146,7 @@ class MutantTest {
         }
         draws.with("releases", OF_RELEASES.contains(mutant));
         draws.with("entities", mutant == Mutant.ROLLBACK_ACTIVATED);
+        draws.with(SimReleases.MARKS, mutant == Mutant.MARKS_IGNORED);
         if (OF_RELEASES.contains(mutant)) draws.with("decisions", true);
         return draws;
     }

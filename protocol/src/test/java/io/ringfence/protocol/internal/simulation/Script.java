@@ -164,8 +164,10 @@ final class Script {
                             new SimRelease(
                                     Integer.parseInt(w[2]),
                                     Boolean.parseBoolean(w[3]),
-                                    Boolean.parseBoolean(w[4]));
+                                    Boolean.parseBoolean(w[4]),
+                                    Boolean.parseBoolean(w[5]));
             case "activate" -> world.calls().activate(node(w[1]));
+            case "close-kind" -> world.calls().closeKind(node(w[1]), Boolean.parseBoolean(w[2]));
             case "misapply" -> world.faults().misapply(node(w[1]));
             case "flip" ->
                     world.faults()
