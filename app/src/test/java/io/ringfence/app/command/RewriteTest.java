@@ -255,7 +255,7 @@ class RewriteTest {
         assertThat(done(accounts.state("imported", TIMEOUT))).isEqualTo(new Cents(300));
         done(accounts.submit(new Book("a1", 1, Map.of()), TIMEOUT));
         assertThat(scene.online("export", "account")).doesNotContain("unreadable");
-        assertThat(scene.online(Exit.REJECTED, "import", "account", scene.path("old.jsonl")))
+        assertThat(scene.online(Exit.USAGE, "import", "account", scene.path("old.jsonl")))
                 .contains("revision 1 of account, and needs an earlier release");
         await(() -> assertThat(scene.online("status")).doesNotContain("waiting for", "coupon"));
     }

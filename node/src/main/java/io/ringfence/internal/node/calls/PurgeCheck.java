@@ -16,8 +16,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Asks a node what it still stores from before the markers of a purge, one for each partition. */
-record PurgeCheck(List<Marker> markers) implements PartitionCalls.NodeCall<PurgeCheck.Response> {
+/**
+ * Asks a node what it still stores from before the markers of a purge, one for each partition.
+ *
+ * @param logsOnly whether rows and segments that no replica reads any more may stay
+ */
+record PurgeCheck(List<Marker> markers, boolean logsOnly)
+        implements PartitionCalls.NodeCall<PurgeCheck.Response> {
     /** The index of a marker, and that of the last entry that it purges. */
     record Marker(long index, long upTo) {}
 
@@ -52,7 +57,7 @@ record PurgeCheck(List<Marker> markers) implements PartitionCalls.NodeCall<Purge
             long event = replica.map(PublishedState::purgedEvent).orElse(Long.MAX_VALUE);
             bounds.add(new ReplicaRows.Bound(id, event, markers.get(p).index()));
         }
-        if (response.left().isEmpty()) checkDisk(node, bounds, response.left());
+        if (!logsOnly && response.left().isEmpty()) checkDisk(node, bounds, response.left());
         return response;
     }
 

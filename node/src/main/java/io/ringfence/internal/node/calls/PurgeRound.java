@@ -42,7 +42,7 @@ final class PurgeRound {
     }
 
     Purged run() {
-        List<EntryId> ends = compact();
+        List<EntryId> ends = compact(false);
         List<String> external = new ArrayList<>();
         // One at a time, so that the others take the writes.
         for (String node : waits.nodes()) {
@@ -51,13 +51,18 @@ final class PurgeRound {
         return new Purged(ends, external, keepsKeys);
     }
 
-    /** Leaves the files of the databases as they are. Returns the last purged entries. */
-    List<EntryId> compact() {
+    /** Waits only until each log starts after the entries so far. */
+    void compactLogs() {
+        compact(true);
+    }
+
+    /** Returns the last purged entries. */
+    private List<EntryId> compact(boolean logsOnly) {
         PurgeBarrier barrier = new PurgeBarrier(waits);
         barrier.awaitTables();
         waits.show("watches to catch up");
         waits.pause(GRACE);
-        PurgeCheck check = new PurgeCheck(mark(barrier));
+        PurgeCheck check = new PurgeCheck(mark(barrier), logsOnly);
         waits.until(() -> left(check));
         // Meanwhile a new replica may have copied from one that was checked after it.
         waits.until(() -> left(check));

@@ -47,6 +47,7 @@ public final class Rewrite {
         REOPEN
     }
 
+    private static final String TABLE = "the placement table";
     private static final int PAGE_KEYS = 4_096;
     private static final Duration REOPENING = Duration.ofSeconds(30);
 
@@ -165,7 +166,7 @@ public final class Rewrite {
     /** The table is first, so that no release without the kind can become active meanwhile. */
     private void reopen(PurgeWaits within, long attempt) {
         MarkCall call = new MarkCall(new Change(Step.REOPENED, kind, attempt));
-        done(within, "the placement table", () -> call.run(table()));
+        done(within, TABLE, () -> call.run(table()));
         within.changing();
         markPartitions(within, call);
     }
@@ -241,7 +242,7 @@ public final class Rewrite {
 
     private void mark(Change change) {
         MarkCall call = new MarkCall(change);
-        done(waits, "the placement table", () -> call.run(table()));
+        done(waits, TABLE, () -> call.run(table()));
         waits.changing();
         markPartitions(waits, call);
     }
@@ -260,20 +261,26 @@ public final class Rewrite {
     private void finish(Change change) {
         MarkCall call = new MarkCall(change);
         markPartitions(waits, call);
-        new PurgeRound(waits).compact();
-        EntryId marked = done(waits, "the placement table", () -> call.run(table()));
+        new PurgeRound(waits).compactLogs();
+        EntryId marked = done(waits, TABLE, () -> call.run(table()));
+        // A leader keeps the entries that a replica lacks.
+        awaitTable("to catch up", each -> each.appliedIndex() >= marked.index().value());
         var purge = new Operation.Mark(marked.index());
         EntryId marker =
                 done(
                         waits,
-                        "the placement table",
+                        TABLE,
                         () -> table().requester().requestEntry(purge, PurgeWaits.CALL_TIMEOUT));
+        awaitTable("to take a snapshot", each -> !each.snapshot().index().isBefore(marker.index()));
+    }
+
+    private void awaitTable(String what, Predicate<ReplicaStatus> done) {
         waits.until(
                 () -> {
                     waits.nodes();
                     return tableReplicas().stream()
-                            .filter(each -> each.snapshot().index().isBefore(marker.index()))
-                            .map(each -> "the snapshot of the placement table on " + each.replica())
+                            .filter(done.negate())
+                            .map(each -> TABLE + " on " + each.replica() + " " + what)
                             .toList();
                 });
     }
