@@ -51,6 +51,9 @@ public final class Rewrite {
     private static final int PAGE_KEYS = 4_096;
     private static final Duration REOPENING = Duration.ofSeconds(30);
 
+    /** A partition learns of an activation, or of a node that is back, a moment after the table. */
+    private static final Duration SETTLING = Duration.ofSeconds(3);
+
     private final PurgeWaits waits;
     private final String kind;
     private final int revision;
@@ -289,6 +292,7 @@ public final class Rewrite {
     private static <T> T done(
             PurgeWaits within, String receiver, Supplier<CompletionStage<Outcome<T>>> request) {
         List<T> result = new ArrayList<>();
+        Deadline settled = Deadline.after(SETTLING);
         within.until(
                 () -> {
                     Outcome<T> outcome = within.get(request.get());
@@ -297,7 +301,8 @@ public final class Rewrite {
                         return List.of();
                     }
                     if (outcome instanceof Outcome.Rejected<T> no
-                            && no.rejection() instanceof Rejection.Failed failed) {
+                            && no.rejection() instanceof Rejection.Failed failed
+                            && settled.isOver()) {
                         throw new PurgeWaits.Failure(receiver + ": " + failed.message());
                     }
                     return List.of(receiver + " (" + new NotDone(outcome).getMessage() + ")");
