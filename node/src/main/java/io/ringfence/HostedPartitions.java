@@ -284,7 +284,7 @@ public final class HostedPartitions<C, R> extends Facade<PartitionOperations<C, 
      * Stops the writes to a group of entities until {@link #unfreeze}, also through restarts. A
      * partition that is {@code Done} rejects, as {@code Overloaded}, every later command that would
      * change it, from whichever node. Its timers wait, while reads, messages and outboxes continue.
-     * Each result is the entry of the freeze.
+     * Each result is the entry of the freeze. After {@code Unknown}, repeat the call.
      */
     public CompletionStage<List<Outcome<EntryId>>> freeze(Duration within) {
         return setFrozen(true, within);

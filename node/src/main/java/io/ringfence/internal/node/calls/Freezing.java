@@ -1,8 +1,8 @@
 package io.ringfence.internal.node.calls;
 
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
-import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.node.calls.OperatorCall.Response;
 import io.ringfence.internal.replica.group.RunningReplica;
@@ -19,6 +19,21 @@ import java.util.concurrent.CompletionStage;
 public record Freezing(boolean frozen, long withinMillis) implements PartitionCalls.Call<Response> {
     public static final String NO_ENTITIES = "only a group of entities can be frozen";
 
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+    /** Like {@link #send}, but waits for a partition that no reachable node runs yet. */
+    public static CompletionStage<Outcome<EntryId>> until(
+            Deadline end, boolean frozen, PartitionCalls calls, int p) {
+        return new Freezing(frozen, end.left().toMillis())
+                .send(calls, p)
+                .thenCompose(
+                        outcome ->
+                                outcome instanceof Outcome.Rejected<?> && !end.isOver()
+                                        ? Callbacks.after(RETRY_INTERVAL)
+                                                .thenCompose(any -> until(end, frozen, calls, p))
+                                        : CompletableFuture.completedFuture(outcome));
+    }
+
     /** Never completes exceptionally. */
     public CompletionStage<Outcome<EntryId>> send(PartitionCalls calls, int p) {
         return calls.call(p, this, Response.class, PartitionCalls.GRACE.plusMillis(withinMillis))
@@ -28,30 +43,25 @@ public record Freezing(boolean frozen, long withinMillis) implements PartitionCa
     @Override
     public CompletionStage<Response> serve(RunningReplica<?, ?> replica) {
         Deadline end = Deadline.after(Duration.ofMillis(withinMillis));
-        return set(frozen, replica.requester(), end).thenApply(Response::of);
-    }
-
-    /** Waits for the partition's leader. Never completes exceptionally. */
-    public static CompletionStage<Outcome<EntryId>> set(
-            boolean frozen, Requester<?, ?> partition, Deadline end) {
-        return frozen ? append(partition, Freeze.START, end) : unfreeze(partition, end);
+        return (frozen ? append(replica, Freeze.START, end) : unfreeze(replica, end))
+                .thenApply(Response::of);
     }
 
     /** The first entry changes nothing, but is later than every freeze so far. */
     private static CompletionStage<Outcome<EntryId>> unfreeze(
-            Requester<?, ?> partition, Deadline end) {
-        return append(partition, Freeze.end(EntryId.ZERO), end)
+            RunningReplica<?, ?> replica, Deadline end) {
+        return append(replica, Freeze.end(EntryId.ZERO), end)
                 .thenCompose(
                         first ->
                                 first instanceof Outcome.Done<EntryId> done
-                                        ? append(partition, Freeze.end(done.result()), end)
+                                        ? append(replica, Freeze.end(done.result()), end)
                                         : CompletableFuture.completedFuture(first));
     }
 
     private static CompletionStage<Outcome<EntryId>> append(
-            Requester<?, ?> partition, Acknowledgement change, Deadline end) {
+            RunningReplica<?, ?> replica, Acknowledgement change, Deadline end) {
         Operation request =
                 new Operation.Acknowledge(EffectsCodec.encode(change, Optional.empty()));
-        return partition.requestEntry(request, end.left());
+        return replica.requester().requestEntry(request, end.left());
     }
 }
