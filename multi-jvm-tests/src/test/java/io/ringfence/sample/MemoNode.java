@@ -166,11 +166,11 @@ public final class MemoNode<S extends MemoNode.Versioned> {
         pool.setMaximumPoolSize(3);
         pool.setConnectionTimeout(1_000);
         pool.setInitializationFailTimeout(-1);
-        var group =
-                node.placed(
-                        Boolean.getBoolean(NOTES)
-                                ? Group.of("memos", kind, new Note())
-                                : Group.of("memos", kind));
+        Group<?, ?, ?> kinds =
+                Boolean.getBoolean(NOTES)
+                        ? Group.of("memos", kind, new Note())
+                        : Group.of("memos", kind);
+        var group = node.placed(kinds);
         StateTable<S> table =
                 StateTable.of("memos", type, pool)
                         .withHistory(Duration.ofDays(1))

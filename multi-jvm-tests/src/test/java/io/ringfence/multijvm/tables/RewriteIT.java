@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.harness.Workers;
+import io.ringfence.multijvm.harness.load.Workers;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

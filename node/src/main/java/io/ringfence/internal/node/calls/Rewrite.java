@@ -143,7 +143,8 @@ public final class Rewrite {
         try {
             mark(new Change(Step.CLOSED, kind, attempt));
             // A message may move from a partition that is searched later to an earlier one.
-            if (isEmpty() && isEmpty()) {
+            boolean seemsEmpty = isEmpty();
+            if (seemsEmpty && isEmpty()) {
                 finish(new Change(Step.REMOVED, kind, attempt));
                 return;
             }
