@@ -18,6 +18,7 @@ import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,10 +79,20 @@ public final class Kind<S, C, E, R> {
                             .formatted(name, retention));
         }
         List<MigrationStep> steps = Internals.of(entity.migration());
+        int first = steps.isEmpty() ? 1 : steps.get(0).revision();
+        List<Type> former =
+                steps.stream()
+                        .limit(Math.max(0, steps.size() - 1))
+                        .map(MigrationStep::type)
+                        .toList();
         return new Kind<>(
                 entity,
                 KindTypes.of(
-                        entity.getClass(), Entity.class, entity.json().events(Void.class), steps),
+                        entity.getClass(),
+                        Entity.class,
+                        entity.json().events(Void.class),
+                        first,
+                        former),
                 () -> MissingFields.UNSHAPED);
     }
 

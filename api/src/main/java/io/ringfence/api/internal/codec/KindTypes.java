@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.EventCodec;
 
-import io.ringfence.api.internal.MigrationStep;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,7 +36,7 @@ public record KindTypes<S, C, E, R>(
      * @throws IllegalArgumentException if a type argument is missing
      */
     public static <S, C, E, R> KindTypes<S, C, E, R> of(
-            Class<?> kind, Class<?> generic, EventCodec<?> mapping, List<MigrationStep> steps) {
+            Class<?> kind, Class<?> generic, EventCodec<?> mapping, int first, List<Type> former) {
         JavaType[] types =
                 TypeFactory.defaultInstance().constructType(kind).findTypeParameters(generic);
         if (types.length != 4 || Stream.of(types).anyMatch(JavaType::isJavaLangObject)) {
@@ -51,11 +51,8 @@ public record KindTypes<S, C, E, R>(
                 json.other(types[1]),
                 json.other(types[2]),
                 json.other(types[3]),
-                steps.isEmpty() ? 1 : steps.get(0).revision(),
-                steps.stream()
-                        .limit(Math.max(0, steps.size() - 1))
-                        .<JsonType<?>>map(step -> json.other(step.type()))
-                        .toList());
+                first,
+                former.stream().<JsonType<?>>map(json::other).toList());
     }
 
     public KindTypes<S, C, E, R> with(Supplier<MissingFields> stored, String kind) {
