@@ -302,8 +302,7 @@ public final class HostedPartitions<C, R> extends Facade<PartitionOperations<C, 
                 (node, p) ->
                         operations.kindNames().isEmpty()
                                 ? Requester.rejected(new Rejection.BadRequest(Freezing.NO_ENTITIES))
-                                : Freezing.set(
-                                        frozen, node.router().partition(p).requester(), end));
+                                : Freezing.until(end, frozen, operations.latestCalls(), p));
     }
 
     /** Calls {@link GroupHandle#snapshot} on every partition. They are not of one moment. */
