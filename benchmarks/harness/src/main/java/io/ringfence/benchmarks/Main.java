@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
             "'benchmarks/run partitions [state] [cpu] [failover]' compares six nodes with three.",
             "'benchmarks/run entities --help' has the options for large states of entities.",
             "'benchmarks/run consumers --help' has the options for waiting and kept events.",
+            "'benchmarks/run keys --help' has the options for idempotency keys.",
             "'benchmarks/run outbox' measures concurrent calls of an outbox."
         })
 final class Main implements Callable<Integer> {

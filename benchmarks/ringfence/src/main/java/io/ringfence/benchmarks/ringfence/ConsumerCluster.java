@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Three nodes with a {@link ConsumerLoad}. The leader's node writes. */
+/** Three nodes with a {@link ConsumerLoad} or a {@link KeyLoad}. The leader's node writes. */
 final class ConsumerCluster implements AutoCloseable {
     /** Default JVM options, except for a limit with which six heaps fit into the memory. */
     static final String HEAP = "-Xmx2g";
@@ -23,16 +23,32 @@ final class ConsumerCluster implements AutoCloseable {
     /** Does not count, because the snapshots in this time store the events of the previous turn. */
     private static final int LEAD_SECONDS = 2;
 
-    private final HostCluster cluster = new HostCluster(Host.Application.CONSUMERS, 1, NODES, 0);
+    private final HostCluster cluster;
     private long waiting;
+    private long written;
 
-    ConsumerCluster() throws IOException {}
+    ConsumerCluster() throws IOException {
+        this(Host.Application.CONSUMERS);
+    }
 
-    void start(String... properties) throws IOException, InterruptedException {
-        List<String> options = new ArrayList<>(List.of(properties));
-        options.add(HEAP);
+    ConsumerCluster(Host.Application application) throws IOException {
+        cluster = new HostCluster(application, 1, NODES, 0);
+    }
+
+    void start(String... jvmOptions) throws IOException, InterruptedException {
+        List<String> options = new ArrayList<>(List.of(HEAP));
+        options.addAll(List.of(jvmOptions));
         cluster.useOptions(options);
         cluster.startAll();
+    }
+
+    HostCluster nodes() {
+        return cluster;
+    }
+
+    /** The writes to all kinds. */
+    long written() {
+        return written;
     }
 
     /** The events of the kind {@code waiting}. */
@@ -64,7 +80,7 @@ final class ConsumerCluster implements AutoCloseable {
         count("value", 1, ask("fill 0 " + entities));
     }
 
-    private void fill(String kind, long decisions, int events) throws IOException {
+    void fill(String kind, long decisions, int events) throws IOException {
         ask("use " + kind + " " + events);
         count(kind, events, ask("fill 0 " + decisions));
     }
@@ -73,6 +89,7 @@ final class ConsumerCluster implements AutoCloseable {
         Writes writes = Writes.of(figures);
         if (writes.failed() > 0) throw new IOException(writes.failed() + " writes have failed");
         if (kind.equals("waiting")) waiting += writes.done() * events;
+        written += writes.done();
         return writes.done();
     }
 

@@ -41,7 +41,7 @@ public final class Consumers implements Callable<Integer> {
         REBUILD
     }
 
-    private interface Turn {
+    interface Turn {
         double measure() throws IOException, InterruptedException, SQLException;
     }
 
@@ -232,8 +232,13 @@ public final class Consumers implements Callable<Integer> {
         return line;
     }
 
-    /** The mean of each side. Every other turn has the opposite order, which cancels a drift. */
     private double[] inTurns(String what, Turn... sides)
+            throws IOException, InterruptedException, SQLException {
+        return inTurns(turns, what, sides);
+    }
+
+    /** The mean of each side. Every other turn has the opposite order, which cancels a drift. */
+    static double[] inTurns(int turns, String what, Turn... sides)
             throws IOException, InterruptedException, SQLException {
         List<Integer> order = new ArrayList<>(IntStream.range(0, sides.length).boxed().toList());
         double[] means = new double[sides.length];

@@ -37,6 +37,8 @@ public final class Host {
         ENTITIES,
         /** Also the {@link Texts}, with their consumers, in one partition. */
         CONSUMERS,
+        /** Also the counters of a {@link KeyLoad}, in one partition. */
+        KEYS,
         /** One {@link MapLoad.KeyedMap} in partitions. */
         PARTITIONS,
         /** An {@link EventMap} in each group. */
@@ -59,6 +61,8 @@ public final class Host {
             serveEntities(Value.group(new Value(), new Alarm()).withPartitions(count), arguments);
         } else if (application == Application.CONSUMERS) {
             ConsumerLoad.serve(arguments);
+        } else if (application == Application.KEYS) {
+            KeyLoad.serve(arguments);
         } else if (application == Application.PARTITIONS) {
             var map = Group.of("map", new MapLoad.KeyedMap()).withPartitions(count);
             serveMaps(List.of(map.withVoters(voters)), arguments);
