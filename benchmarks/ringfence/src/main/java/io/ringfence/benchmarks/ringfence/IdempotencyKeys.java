@@ -113,7 +113,7 @@ public final class IdempotencyKeys implements Callable<Integer> {
             for (int node = 0; node < nodes.size(); node++) {
                 print(
                         "  r%d, %s: %.1f MiB of live heap, %,.0f MiB of segments, %,.0f MiB of"
-                            + " disk",
+                                + " disk",
                         node,
                         nodes.ask(node, "replica").get(0),
                         Long.parseLong(nodes.ask(node, "heap 2").get(0)) / MEBIBYTE,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +31,7 @@ final class SegmentCache {
 
     /**
      * A filter costs as much as one read of a page for each this many keys. It is built after as
-     * many reads.
+     * many reads, or ahead of them if the previous layout had as many lookups.
      */
     private static final int KEYS_PER_READ = 256;
 
@@ -38,14 +39,28 @@ final class SegmentCache {
     private static final class Slot {
         private final Segment segment;
         private final boolean keepsIndex;
+
+        /** For each key; 0 without a filter. */
+        private final int filterBits;
+
         private volatile SegmentIndex index;
         private volatile HashedPages pages;
         private volatile KeyFilter filter;
         private final AtomicInteger reads = new AtomicInteger();
 
-        Slot(Segment segment, boolean keepsIndex) {
+        Slot(Segment segment, boolean keepsIndex, int filterBits) {
             this.segment = segment;
             this.keepsIndex = keepsIndex;
+            this.filterBits = filterBits;
+        }
+
+        /** A level whose size wavers must not build all its filters again at each snapshot. */
+        boolean suits(boolean withIndex, int bits) {
+            return keepsIndex == withIndex && filterBits <= bits && filterBits >= bits - 1;
+        }
+
+        void buildFilter(SegmentSource source) {
+            if (filter == null) filter = new KeyFilter(source, segment, filterBits);
         }
 
         boolean excludes(long hash) {
@@ -63,6 +78,9 @@ final class SegmentCache {
 
     private final long sizeBytes;
     private volatile boolean complete;
+
+    /** Of records. A follower has none, and so builds no filter. */
+    private final LongAdder lookups = new LongAdder();
 
     /**
      * @param keptBytes pages may take twice as much. Indexes leave a quarter of that to {@link
@@ -87,31 +105,38 @@ final class SegmentCache {
         this.slots = new Slot[levels.size()][];
         Arrays.setAll(slots, level -> new Slot[levels.get(level).segments().size()]);
         long indexBytesMax = keptBytes * 3 / 2;
-        long ofEntities =
-                allot(false, keepsPages ? 0 : indexBytesMax, known) + (keepsPages ? allBytes : 0);
-        long leftBytes = (keepsPages ? 2 * keptBytes : indexBytesMax) - ofEntities;
-        this.sizeBytes = ofEntities + allot(true, leftBytes, known);
+        long bytes = keepsPages ? allBytes : 0;
+        for (int level = 0; level < slots.length; level++) {
+            bytes += allot(level, false, keepsPages ? 0 : indexBytesMax - bytes, known);
+        }
+        long bytesMax = keepsPages ? 2 * keptBytes : indexBytesMax;
+        for (int level = 0; level < slots.length; level++) {
+            bytes += allot(level, true, bytesMax - bytes, known);
+        }
+        this.sizeBytes = bytes;
         this.complete = hasAllPages();
     }
 
     /**
-     * Makes the slots of one sort of segment, and returns what their indexes and filters may take.
+     * Makes a level's slots for one sort of segment, and returns what their indexes and filters may
+     * take. The filters share what the indexes leave, because a coarse filter for each segment
+     * spares more reads than a fine one for some.
      */
-    private long allot(boolean ofRecords, long bytesMax, Map<Segment, Slot> known) {
+    private long allot(int level, boolean ofRecords, long bytesMax, Map<Segment, Slot> known) {
+        List<Segment> all = levels.get(level).segments();
+        int filterBits = KeyFilter.bitsPerKey(all, ofRecords ? bytesMax : 0);
         long bytes = 0;
-        for (int level = 0; level < slots.length; level++) {
-            for (int i = 0; i < slots[level].length; i++) {
-                Segment each = levels.get(level).segments().get(i);
-                if (each.hasRecords() != ofRecords) continue;
-                int own = each.indexBytes() + (ofRecords ? KeyFilter.heapBytes(each) : 0);
-                boolean keepsIndex = bytes + own <= bytesMax;
-                if (keepsIndex) bytes += own;
-                Slot old = known.get(each);
-                slots[level][i] =
-                        old != null && old.keepsIndex == keepsIndex
-                                ? old
-                                : new Slot(each, keepsIndex);
-            }
+        for (int i = 0; i < all.size(); i++) {
+            Segment each = all.get(i);
+            if (each.hasRecords() != ofRecords) continue;
+            boolean keepsIndex = bytes + each.indexBytes() <= bytesMax;
+            Slot old = known.get(each);
+            Slot slot =
+                    old != null && old.suits(keepsIndex, filterBits)
+                            ? old
+                            : new Slot(each, keepsIndex, filterBits);
+            if (keepsIndex) bytes += each.indexBytes() + KeyFilter.heapBytes(each, slot.filterBits);
+            slots[level][i] = slot;
         }
         return bytes;
     }
@@ -125,13 +150,21 @@ final class SegmentCache {
     }
 
     /**
-     * Reads the pages of the segments that the previous cache lacks, if that was in use. Blocks.
+     * Reads the pages and builds the filters of the segments that the previous cache lacks, as far
+     * as that was in use. Blocks.
      */
     void succeed(SegmentCache previous) {
-        if (!keepsPages || previous.all().allMatch(slot -> slot.pages == null)) return;
+        boolean readsPages = keepsPages && previous.all().anyMatch(slot -> slot.pages != null);
+        long keysLeft = previous.lookups.sum() * KEYS_PER_READ;
+        if (!readsPages && keysLeft == 0) return;
         Set<Segment> earlier = previous.all().map(slot -> slot.segment).collect(Collectors.toSet());
-        all().filter(slot -> !slot.segment.hasRecords() && !earlier.contains(slot.segment))
-                .forEach(this::pages);
+        for (Slot slot : all().filter(each -> !earlier.contains(each.segment)).toList()) {
+            if (readsPages && !slot.segment.hasRecords()) pages(slot);
+            if (slot.filterBits > 0 && slot.segment.entries() <= keysLeft) {
+                keysLeft -= slot.segment.entries();
+                slot.buildFilter(source);
+            }
+        }
     }
 
     boolean fits(long keptBytes) {
@@ -158,7 +191,8 @@ final class SegmentCache {
 
     /** Whether the filters show that there is no record with that key. Never blocks. */
     boolean lacksRecord(byte[] key) {
-        long hash = ChangeLog.hash(key);
+        lookups.increment();
+        long hash = KeyFilter.hash(key, key.length);
         for (int level = 0; level < slots.length; level++) {
             Slot slot = slot(level, key);
             if (slot != null && !slot.excludes(hash)) return false;
@@ -168,14 +202,14 @@ final class SegmentCache {
 
     /** Null if there is no such record. */
     byte[] record(byte[] key) {
-        long hash = ChangeLog.hash(key);
+        long hash = KeyFilter.hash(key, key.length);
         for (int level = 0; level < slots.length; level++) {
             Slot slot = slot(level, key);
             if (slot == null || slot.excludes(hash)) continue;
             byte[] value = read(slot, key);
-            if (slot.keepsIndex
+            if (slot.filterBits > 0
                     && slot.reads.getAndIncrement() == slot.segment.entries() / KEYS_PER_READ) {
-                slot.filter = new KeyFilter(source, slot.segment);
+                slot.buildFilter(source);
             }
             if (value != null) return value;
         }
