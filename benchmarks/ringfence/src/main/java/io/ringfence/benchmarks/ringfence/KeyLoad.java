@@ -6,8 +6,6 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.benchmarks.load.ReadModel;
-import io.ringfence.benchmarks.ringfence.EventMap.Put;
-import io.ringfence.benchmarks.ringfence.Value.Written;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import java.io.IOException;
@@ -21,6 +19,10 @@ import java.util.stream.IntStream;
 /** What a {@link Host} does for {@link IdempotencyKeys}, in addition to an {@link EntityLoad}. */
 public final class KeyLoad implements Host.Requests {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    public record Put(String key, String value) {}
+
+    public record Written(String value) {}
 
     /** Replies with the number of its writes, so a repeat that is applied gets another reply. */
     public static final class Counter implements Entity<Counter.State, Put, Written, Long> {
