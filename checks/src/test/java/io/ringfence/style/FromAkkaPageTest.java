@@ -1,5 +1,6 @@
 package io.ringfence.style;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,6 +170,21 @@ class FromAkkaPageTest {
     @AfterAll
     static void close() throws IOException {
         loader.close();
+    }
+
+    @Test
+    void theStepsNameWhatTheExampleHas() {
+        String example =
+                Pages.below("examples/from-akka/src/main").stream()
+                        .filter(file -> file.endsWith(".java"))
+                        .map(Pages::text)
+                        .collect(Collectors.joining());
+        String steps = Pages.text(PAGE).split("## Traps", 2)[0];
+        assertThat(Pages.found("`(\\w[\\w.]*)[`(]", steps))
+                .filteredOn(name -> !name.matches("fromJournal|toJournal|manifest"))
+                .flatMap(name -> Pages.found("(\\w+)", name))
+                .hasSizeGreaterThan(30)
+                .isSubsetOf(Pages.found("(\\w+)", example));
     }
 
     @ParameterizedTest

@@ -43,7 +43,7 @@ final class Pages {
                 .toList();
     }
 
-    private static List<String> below(String directory) {
+    static List<String> below(String directory) {
         try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
             return files.map(file -> ROOT.relativize(file).toString()).toList();
         } catch (IOException e) {
