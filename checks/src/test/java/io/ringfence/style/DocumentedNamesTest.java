@@ -102,8 +102,8 @@ class DocumentedNamesTest {
     void methodsAndTestsAreThere() {
         assertThat(
                         found(
-                                "`((?!Math|Tickets|System|Actor|ClusterSingleton|Routers|Switch|WayBack)"
-                                    + "[A-Z][a-z]\\w+\\.\\w+)[`(]",
+                                "`((?!Math|Tickets|System|Actor|ClusterSingleton|Routers"
+                                        + "|Switch|WayBack)[A-Z][a-z]\\w+\\.\\w+)[`(]",
                                 MANUAL))
                 .hasSizeGreaterThan(50)
                 .allMatch(
