@@ -166,7 +166,7 @@ class FullDiskTest {
             var orders = host.entities(Order.class);
             var stock = host.entities(Shop.Stock.class);
             var update = new Shop.Stock.Add("tea", 1);
-            join(stock.submit(update, TIMEOUT)).orElseThrow();
+            join(stock.submit(update, "first", TIMEOUT)).orElseThrow();
             assume(host, 60 * MIB, HeapLevel.WARNING);
             await(
                     () ->
@@ -180,10 +180,15 @@ class FullDiskTest {
                     .asString()
                     .contains("r1 is full: the disk of " + directory, "has 25 MiB free");
             join(stock.submit(update, TIMEOUT)).orElseThrow();
+            assertThat(join(stock.submit(update, "new", TIMEOUT)))
+                    .as("a new idempotency key adds data")
+                    .asString()
+                    .contains("r1 is full");
 
             assume(host, 12 * MIB, HeapLevel.CRITICAL);
             assertThat(join(stock.submit(update, TIMEOUT))).asString().contains("r1 is full");
-            join(orders.submit(new Order.Close("a"), TIMEOUT)).orElseThrow();
+            assertThat(done(stock.submit(update, "first", TIMEOUT))).isOne();
+            join(orders.submit(new Order.Close("a"), "close", TIMEOUT)).orElseThrow();
 
             NodeDisk disk = NodeDisk.of(host.system());
             disk.assumeFreeBytes(4 * MIB);

@@ -196,6 +196,20 @@ class ReadAheadTest {
         await(() -> assertThat(status().snapshot()).isGreaterThanOrEqualTo(at));
     }
 
+    @Test
+    void idempotencyKeysAreReadAheadToo() {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            var replies =
+                    IntStream.range(0, MANY)
+                            .mapToObj(n -> new Stock.Add("keyed" + n, 1))
+                            .map(add -> stocks.submit(add, "k", TIMEOUT))
+                            .toList();
+            assertThat(replies).map(reply -> done(reply)).containsOnly(1L);
+            add("first");
+            moveToDisk();
+        }
+    }
+
     private ReplicaStatus status() {
         return partition.status().toCompletableFuture().join();
     }

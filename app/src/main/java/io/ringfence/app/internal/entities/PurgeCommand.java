@@ -9,7 +9,8 @@ import picocli.CommandLine.Command;
         description = {
             "Removes what the nodes still store of deleted entities and of earlier states.",
             "It needs all nodes and an admin token, names what may still have such data, and can be"
-                    + " repeated. It leaves histories as they are, so use erase for personal data."
+                + " repeated. It leaves histories and idempotency keys, so use erase for personal"
+                + " data."
         })
 public final class PurgeCommand extends PurgingCommand {
     @Override

@@ -28,6 +28,9 @@ public final class Purge {
     private static final String KEYS =
             "the nodes keep the key and the sequence number of each entity that was deleted while"
                     + " its kind had a consumer or a retention. Run ringfence erase KIND KEY";
+    private static final String REPLIES =
+            "the nodes keep unexpired idempotency keys with their replies, also those of deleted"
+                + " entities. Run ringfence erase KIND KEY, or purge again when they have expired";
     private static final String HISTORY =
             "the history of %1$s keeps the states of deleted entities. Run ringfence erase KIND"
                     + " KEY, or for each key: DELETE FROM %1$s_history WHERE key = 'KEY'";
@@ -133,6 +136,7 @@ public final class Purge {
         List<String> remaining = new ArrayList<>(new PurgeBarrier(waits).awaitOutboxes());
         PurgeRound.Purged purged = new PurgeRound(waits).run();
         if (purged.keepsKeys()) remaining.add(KEYS);
+        if (purged.keepsReplies()) remaining.add(REPLIES);
         purged.external().forEach(node -> remaining.add(EXTERNAL.formatted(node)));
         host.tables().get().stream()
                 .filter(table -> table.history().isPresent())

@@ -1,5 +1,6 @@
 package io.ringfence.internal.node.calls;
 
+import io.ringfence.internal.replica.state.SnapshotSegments;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.internal.node.partition.NodePartitions;
 import io.ringfence.internal.node.partition.PartitionHost;
@@ -35,8 +36,10 @@ record PurgeCheck(List<Marker> markers, boolean logsOnly)
     /**
      * @param failures of snapshots, which no waiting mends
      * @param keepsKeys whether deletions may have left the counts of their entities
+     * @param keepsReplies whether a snapshot of the purge has idempotency keys
      */
-    record Response(List<Left> left, List<String> failures, boolean keepsKeys) {}
+    record Response(
+            List<Left> left, List<String> failures, boolean keepsKeys, boolean keepsReplies) {}
 
     @Override
     public Response serve(NodePartitions<?, ?> node) {
@@ -46,7 +49,10 @@ record PurgeCheck(List<Marker> markers, boolean logsOnly)
                         .mapToObj(node::running)
                         .flatMap(Optional::stream)
                         .anyMatch(each -> keepsKeys(each.shared().effects().pending().feed()));
-        Response response = new Response(new ArrayList<>(), new ArrayList<>(), keepsKeys);
+        boolean keepsReplies =
+                IntStream.range(0, markers.size()).anyMatch(p -> keepsReplies(node, p));
+        Response response =
+                new Response(new ArrayList<>(), new ArrayList<>(), keepsKeys, keepsReplies);
         List<ReplicaRows.Bound> bounds = new ArrayList<>();
         for (int p = 0; p < markers.size(); p++) {
             String id = Journal.persistenceId(host.nameOf(p), ReplicaId.of(host.here()));
@@ -59,6 +65,15 @@ record PurgeCheck(List<Marker> markers, boolean logsOnly)
         }
         if (!logsOnly && response.left().isEmpty()) checkDisk(node, bounds, response.left());
         return response;
+    }
+
+    /** An earlier snapshot may have expired keys, which the purge drops. */
+    private boolean keepsReplies(NodePartitions<?, ?> node, int p) {
+        return node.running(p)
+                .flatMap(replica -> replica.shared().storage().segments())
+                .filter(segments -> segments.oldestIndex() >= markers.get(p).index())
+                .filter(SnapshotSegments::hasIdempotencyKeys)
+                .isPresent();
     }
 
     /** A stream that was removed may have been one of events. */

@@ -27,8 +27,10 @@ final class PurgeRound {
      * @param ends the last purged entry of each partition
      * @param external the nodes whose database is not embedded, and so was not rewritten
      * @param keepsKeys whether deletions may have left the counts of their entities
+     * @param keepsReplies whether idempotency keys are left
      */
-    record Purged(List<EntryId> ends, List<String> external, boolean keepsKeys) {}
+    record Purged(
+            List<EntryId> ends, List<String> external, boolean keepsKeys, boolean keepsReplies) {}
 
     /** What a partition has had left since some time, and when it gets another snapshot. */
     private record Stall(List<String> left, Deadline deadline) {}
@@ -36,6 +38,7 @@ final class PurgeRound {
     private final PurgeWaits waits;
     private final Map<Integer, Stall> stalls = new HashMap<>();
     private boolean keepsKeys;
+    private boolean keepsReplies;
 
     PurgeRound(PurgeWaits waits) {
         this.waits = waits;
@@ -48,7 +51,7 @@ final class PurgeRound {
         for (String node : waits.nodes()) {
             if (!scrub(node)) external.add(node);
         }
-        return new Purged(ends, external, keepsKeys);
+        return new Purged(ends, external, keepsKeys, keepsReplies);
     }
 
     /** Waits only until each log starts after the entries so far. */
@@ -121,6 +124,7 @@ final class PurgeRound {
                 throw new PurgeWaits.Failure(response.failures().get(0));
             }
             keepsKeys |= response.keepsKeys();
+            keepsReplies |= response.keepsReplies();
             for (PurgeCheck.Left each : response.left()) {
                 left.add(each.what());
                 if (!each.mayStall()) continue;

@@ -31,8 +31,16 @@ final class EntityReads<C> implements ReadAhead<C> {
 
     /** Has the key of an {@link IdempotencyRecord} if the request needs one besides its entity. */
     private record Decoded<C>(C request, String id, Optional<String> recordKey) {
-        Stream<String> reads() {
-            return recordKey.isEmpty() ? Stream.of(id) : Stream.of(id, recordKey.get());
+        /** Only a key that was used before needs its entity's mark. Never blocks. */
+        Optional<String> markKey(EntityMap state) {
+            return recordKey
+                    .filter(key -> state.isInMemory(key) && state.get(key) != null)
+                    .map(IdempotencyRecord::markOf);
+        }
+
+        Stream<String> reads(EntityMap state) {
+            if (recordKey.isEmpty()) return Stream.of(id);
+            return Stream.concat(Stream.of(id, recordKey.get()), markKey(state).stream());
         }
     }
 
@@ -119,8 +127,10 @@ final class EntityReads<C> implements ReadAhead<C> {
     @Override
     public boolean isLoaded(Object state, Payload request) {
         Optional<Decoded<C>> read = decoded(request);
-        return ofRequests.isLoaded((EntityMap) state, read.map(Decoded::id))
-                && ofRequests.isLoaded((EntityMap) state, read.flatMap(Decoded::recordKey));
+        EntityMap entities = (EntityMap) state;
+        return ofRequests.isLoaded(entities, read.map(Decoded::id))
+                && ofRequests.isLoaded(entities, read.flatMap(Decoded::recordKey))
+                && ofRequests.isLoaded(entities, read.flatMap(each -> each.markKey(entities)));
     }
 
     @Override
@@ -225,7 +235,7 @@ final class EntityReads<C> implements ReadAhead<C> {
                 (EntityMap) state,
                 requests.limit(WINDOW)
                         .flatMap(each -> decoded(each).stream())
-                        .flatMap(Decoded::reads),
+                        .flatMap(each -> each.reads((EntityMap) state)),
                 onLoaded);
         ofTimers.load(
                 (EntityMap) state,

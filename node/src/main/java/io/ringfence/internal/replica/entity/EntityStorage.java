@@ -104,6 +104,7 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     public Growth growth(Object before, Object after) {
         long bytes = ((EntityMap) after).growthBytes((EntityMap) before);
         if (bytes != 0) return bytes > 0 ? Growth.GROWS : Growth.SHRINKS;
+        if (((EntityMap) after).hasRemembered((EntityMap) before)) return Growth.GROWS;
         return ((EntityMap) after).hasDeleted((EntityMap) before) ? Growth.SHRINKS : Growth.NONE;
     }
 

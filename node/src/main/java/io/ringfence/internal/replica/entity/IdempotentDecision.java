@@ -33,10 +33,15 @@ record IdempotentDecision(EntityMap entities, String id, long nowMillis) {
                     "idempotency keys need data format " + Feature.IDEMPOTENCY_KEYS.format(), null);
         }
         long digest = command.digest(kind);
-        byte[] stored = entities.get(IdempotencyRecord.keyOf(id, command.hash()));
+        String key = IdempotencyRecord.keyOf(id, command.hash());
+        byte[] stored = entities.get(key);
         if (stored != null) {
             IdempotencyRecord first = new IdempotencyRecord(command.hash(), stored);
-            if (first.expiryMillis() > nowMillis) return repeated(kind, first, digest);
+            // The entry of a repeat would take an erased reply past the erasure's purge.
+            if (first.expiryMillis() > nowMillis
+                    && !first.isErasedBy(entities.get(IdempotencyRecord.markOf(key)))) {
+                return repeated(kind, first, digest);
+            }
         }
         Decision<EntityEvent, EntityReply> decision = decide.get();
         byte[] reply = encoded(kind, (EntityReply.Reply) decision.reply());

@@ -35,4 +35,7 @@ public interface SnapshotSegments {
 
     /** The size of all segments that the replica keeps for its snapshots. */
     long listedBytes();
+
+    /** Whether the newest snapshot has idempotency keys. */
+    boolean hasIdempotencyKeys();
 }

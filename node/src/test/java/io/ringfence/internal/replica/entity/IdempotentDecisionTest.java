@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica.entity;
 
+import io.ringfence.entity.internal.Repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -163,6 +164,18 @@ class IdempotentDecisionTest {
         assertThat(submit(new Order.Place("o", "tea", 1), "place")).isEqualTo(Order.Status.PLACED);
         assertThat(submit(new Order.Close("o"), "close")).isEqualTo(Order.Status.CLOSED);
         assertThat(entities.from("")).isExhausted();
+    }
+
+    /** The entry of a repeat would take the reply past the erasure's purge, unnoticed. */
+    @Test
+    void anErasedReplyIsNotRepeatedEvenBeforeThePurge() {
+        decide(new Stock.Add("tea", 2));
+        submit(new Stock.Add("tea", 5), "k");
+        decide(new Repair.Erase("stock/tea"));
+        steadyMillis++;
+
+        assertThat(submit(new Stock.Add("tea", 5), "k")).isEqualTo(5L);
+        assertThat(submit(new Stock.Add("tea", 5), "k")).isEqualTo(5L);
     }
 
     @Test

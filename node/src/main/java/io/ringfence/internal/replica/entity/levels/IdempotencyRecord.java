@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * entities, and those of one entity are adjacent. Its value is the steady time at which it was
  * written, the time at which it expires, the digest of the command, and the reply's JSON.
  *
- * <p>A <em>mark</em> has no hash, digest or reply, and is read by the next full merge. That of an
+ * <p>A <em>mark</em> has no hash, digest or reply, and stays until the next full merge. That of an
  * entity precedes the entity's records, and erases those that were written up to its time. That of
  * the empty id precedes all records, and has the time of a purge.
  *
@@ -42,6 +42,16 @@ public record IdempotencyRecord(String hash, byte[] value) {
     /** The key of a record in place of an entity's id. */
     public static String keyOf(String id, String hash) {
         return "" + PREFIX + (char) id.length() + id + hash;
+    }
+
+    /** The key of the mark that would erase the record with that key. */
+    public static String markOf(String key) {
+        return key.substring(0, key.length() - Idempotent.HASH_CHARS);
+    }
+
+    /** Whether that entry is a record, and not a mark. */
+    public static boolean isOfCommand(byte[] key, byte[] value) {
+        return isKey(key) && value.length > DIGEST_AT;
     }
 
     public static boolean isKey(String key) {
@@ -96,6 +106,11 @@ public record IdempotencyRecord(String hash, byte[] value) {
 
     public boolean isMark() {
         return hash.isEmpty();
+    }
+
+    /** For the value of its entity's mark, which is null if there is none. */
+    public boolean isErasedBy(byte[] mark) {
+        return mark != null && ByteBuffer.wrap(value).getLong() <= ByteBuffer.wrap(mark).getLong();
     }
 
     public long expiryMillis() {

@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica.entity.store;
 
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
 import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.levels.Segment;
@@ -44,15 +45,24 @@ public final class EntityFiles implements EntityTable.Source {
         private final String id;
         private final EntityCache.Value value;
 
+        /** Null unless the value is an idempotency key's record, whose repeat reads this next. */
+        private final Loaded mark;
+
         private Loaded(EntityTable table, String id) {
             this.table = table;
             this.id = id;
             this.value = new EntityCache.Value(id, table == null ? null : table.peek(id));
+            boolean repeated =
+                    IdempotencyRecord.isKey(id)
+                            && value.bytes() != null
+                            && IdempotencyRecord.isOfCommand(EntityPages.key(id), value.bytes());
+            this.mark = repeated ? new Loaded(table, IdempotencyRecord.markOf(id)) : null;
         }
 
         /** Puts the value into the cache. False if it has to be loaded from a newer table. */
         public boolean offer() {
             if (table != null) table.remember(id, value);
+            if (mark != null) mark.offer();
             return table == current;
         }
 

@@ -37,19 +37,28 @@ public final class EntityMap {
      * What the last decision has changed, and by about how much all have grown the entries.
      *
      * @param id null unless the decision has changed an entity
+     * @param remembers whether it has stored an idempotency key
      * @param heapBytes what its changes take in the heap
      * @param grownBytes counts an overwrite as growth
      * @param storedGrownBytes that figure in the state of the current table. All states share it
      */
-    private record Tally(String id, int heapBytes, long grownBytes, AtomicLong storedGrownBytes) {
+    private record Tally(
+            String id,
+            boolean remembers,
+            int heapBytes,
+            long grownBytes,
+            AtomicLong storedGrownBytes) {
         Tally after(String changed, List<Change> changes) {
             long grown = grownBytes;
+            boolean stored = false;
             for (int i = 0; i < changes.size(); i++) {
                 Change each = changes.get(i);
                 int freed = each.freedBytes();
                 grown += freed > 0 ? -freed : each.key().length + each.value().length;
+                stored |= IdempotencyRecord.isOfCommand(each.key(), each.value());
             }
-            return new Tally(changed, ChangeLayer.bytesOf(changes), grown, storedGrownBytes);
+            return new Tally(
+                    changed, stored, ChangeLayer.bytesOf(changes), grown, storedGrownBytes);
         }
     }
 
@@ -116,7 +125,7 @@ public final class EntityMap {
 
     /** The state of the table with that count; the empty state for 0. */
     static EntityMap over(EntityTable.Source source, long count, StoredTimers timers) {
-        Tally none = new Tally(null, 0, 0, new AtomicLong());
+        Tally none = new Tally(null, false, 0, 0, new AtomicLong());
         return new EntityMap(
                 source,
                 count,
@@ -417,6 +426,11 @@ public final class EntityMap {
         if (count == before.count || id == null) return 0;
         return (long) encodedBytes(id, find(id).bytesWithoutCount())
                 - encodedBytes(id, before.find(id).bytesWithoutCount());
+    }
+
+    /** Whether the decision after that value has stored an idempotency key. */
+    public boolean hasRemembered(EntityMap before) {
+        return count != before.count && tally.remembers();
     }
 
     /**

@@ -219,4 +219,10 @@ final class SegmentTransfer implements SnapshotSegments {
     public long listedBytes() {
         return files.keeper().listedBytes();
     }
+
+    @Override
+    public boolean hasIdempotencyKeys() {
+        EntityTable table = files.current();
+        return table != null && table.layout().segments().stream().anyMatch(Segment::hasRecords);
+    }
 }
