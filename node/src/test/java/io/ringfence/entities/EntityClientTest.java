@@ -270,6 +270,47 @@ class EntityClientTest {
     }
 
     @Test
+    void eachCallWithAnIdempotencyKeyIsAppliedOnce() {
+        Stock.Add add = new Stock.Add("茶".repeat(512), 1);
+        String key = "k".repeat(255);
+        Map<String, String> user = Map.of("user", "ann");
+        var waiting = stock.submitAndAwait(add, key, TIMEOUT, n -> n > 1);
+        assertThat(done(stock.submit(add, key, TIMEOUT))).isOne();
+        assertThat(done(stock.submit(add, "another", user, TIMEOUT))).isEqualTo(2);
+
+        assertThat(done(waiting)).isEqualTo(2);
+        assertThat(done(stock.submit(add, key, user, TIMEOUT))).isOne();
+        assertThat(done(stock.submitAndAwait(add, key, user, TIMEOUT, any -> true))).isEqualTo(2);
+        assertThat(
+                        List.of(
+                                stock.submitAndAwaitWithReply(add, key, TIMEOUT, (r, s) -> true),
+                                stock.submitAndAwaitWithReply(
+                                        add, key, user, TIMEOUT, (r, s) -> true)))
+                .map(TestMember::done)
+                .containsOnly(new EntityResult<>(1L, 2L));
+        assertThat(rejection(stock.submit(new Stock.Add(add.article(), 2), key, TIMEOUT)))
+                .isInstanceOf(Rejection.Failed.class)
+                .asString()
+                .contains("already used for another command");
+    }
+
+    @Test
+    void anInvalidIdempotencyKeyIsABadRequest() {
+        Stock.Add add = new Stock.Add("never", 1);
+        for (String key : Arrays.asList(null, "", "k".repeat(256))) {
+            assertThat(
+                            List.of(
+                                    stock.submit(add, key, TIMEOUT),
+                                    stock.submitAndAwait(add, key, TIMEOUT, any -> true),
+                                    stock.submitAndAwaitWithReply(
+                                            add, key, TIMEOUT, (r, s) -> true)))
+                    .map(EntityClientTest::rejection)
+                    .hasOnlyElementsOfType(Rejection.BadRequest.class);
+        }
+        assertThat(done(stock.find("never", TIMEOUT))).isEmpty();
+    }
+
+    @Test
     void aWaitSeesEachStateFromItsCommandOnAndNoEarlierOne() {
         Polls polls = new Polls();
         var held = polls.client(new Order());
@@ -434,6 +475,7 @@ class EntityClientTest {
             assertThat(
                             List.of(
                                     stock.submit(add, TIMEOUT),
+                                    stock.submit(add, "valid", TIMEOUT),
                                     stock.state(key, TIMEOUT),
                                     stock.submitAndAwait(add, TIMEOUT, any -> true),
                                     stock.await(key, TIMEOUT, any -> true)))
@@ -537,6 +579,9 @@ class EntityClientTest {
             endless = client.submitAndAwait(place, Duration.ofDays(1), any -> false);
             assertThat(done(client.submitAndAwait(place, TIMEOUT, is(Status.FILLED))).article())
                     .isEqualTo("tea");
+            Order.Place keyed = new Order.Place("keyed", "tea", 1);
+            done(orders.submitAndAwait(keyed, "k", TIMEOUT, is(Status.FILLED)));
+            assertThat(done(client.submit(keyed, "k", TIMEOUT))).isEqualTo(Status.PLACED);
             var due = ImportedEntity.of("due", new Order.State(Status.PLACED, "tea"));
             assertThat(imported(client, List.of(due.withTimer("expiry", Instant.EPOCH))))
                     .isEqualTo(new ImportProgress(1, 0));

@@ -268,6 +268,27 @@ class StateTableTest {
     }
 
     @Test
+    void theHistoryHasTheFirstUseOfAnIdempotencyKeyAndItsConflictsButNoRepeat() throws Exception {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            done(pages.submit(new Touch("keyed"), "touch", TIMEOUT));
+            done(pages.submitAndAwait(new Write("keyed", "a", null), "write", TIMEOUT, s -> true));
+        }
+        assertThat(pages.submit(new Remove("keyed"), "write", TIMEOUT).toCompletableFuture().join())
+                .isInstanceOf(Outcome.Rejected.class);
+        done(pages.submit(new Touch("keyed"), "later", TIMEOUT));
+
+        assertThat(all.await("keyed", submit(new Touch("keyed"), Map.of()), TIMEOUT)).isTrue();
+        assertThat(model.strings("SELECT state->>'writes' FROM pages WHERE key = 'keyed'"))
+                .containsExactly("1");
+        String columns =
+                "command, jsonb_array_length(events), rejection LIKE '%idempotency key%', '>',"
+                        + " after->'writes'";
+        assertThat(history("pages", "keyed", columns))
+                .containsExactly(
+                        "Touch 0 >", "Write 1 > 1", "Remove 0 t >", "Touch 0 >", "Touch 0 >");
+    }
+
+    @Test
     void aLaterTableFillsItselfAndItsHandlerGetsEachEntity() {
         List<CompletionStage<Outcome<Boolean>>> writes =
                 IntStream.range(0, 2_500)

@@ -223,6 +223,22 @@ class EntityInspectorTest {
     }
 
     @Test
+    void anEntityHasTheFirstUseOfAnIdempotencyKeyAndItsConflictsButNoRepeat() {
+        var client = hosts.host("r2").entities(Order.class);
+        submit(new Order.Move("keyed", Order.Status.FILLED));
+        for (int attempt = 0; attempt < 2; attempt++) {
+            done(client.submit(new Order.Place("keyed", "s", 1), "k", TIMEOUT));
+        }
+        client.submit(new Order.Close("keyed"), "k", TIMEOUT).toCompletableFuture().join();
+
+        JsonNode items = entity("order", "keyed").path("items");
+        assertThat(items.findValuesAsText("commandType")).containsExactly("Close", "Place", "Move");
+        assertThat(items.at("/0/rejection").asText()).contains("idempotency key");
+        assertThat(items.at("/1/reply").asText()).isEqualTo("FILLED");
+        assertThat(items.at("/1/events")).isEmpty();
+    }
+
+    @Test
     void aWaitingMessageIsShownWithItsSenderAndItsReceiver() {
         String far =
                 Stream.of("a", "b", "c", "d")

@@ -107,6 +107,7 @@ final class ErasureShop {
             REMIND,
             SEND,
             FAIL,
+            ECHO,
             DELETE
         }
 
@@ -138,6 +139,7 @@ final class ErasureShop {
                                 .reply("");
                 case SEND -> send(new Command(Action.FAIL, c.text(), state)).reply("");
                 case FAIL -> throw new IllegalArgumentException("refused for " + state);
+                case ECHO -> Decision.reply(c.text());
                 case DELETE -> delete().reply("");
             };
         }
@@ -248,6 +250,14 @@ final class ErasureShop {
                 id.equals("ann") || id.contains(SECRET) ? Map.of("user", SECRET) : Map.of();
         return customers(node)
                 .submit(new Customer.Command(action, id, text), metadata, TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
+
+    /** Submits the command with the same idempotency key as each other one. */
+    static Outcome<String> once(Customer.Action action, String id, String text) {
+        return customers(1)
+                .submit(new Customer.Command(action, id, text), "key", TIMEOUT)
                 .toCompletableFuture()
                 .join();
     }

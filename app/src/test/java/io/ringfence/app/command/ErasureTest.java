@@ -1,5 +1,6 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.app.command.ErasureShop.once;
 import static io.ringfence.Eventually.await;
 import static io.ringfence.Secret.SECRET;
 import static io.ringfence.Secret.filesWithSecret;
@@ -237,12 +238,13 @@ class ErasureTest {
 
     @Test
     @Order(2)
-    void aFurtherPurgeNamesAnUndeliveredEventAndKeptOnes() {
-        submit(0, Customer.Action.MAIL, "cy", "hello").orElseThrow();
+    void aFurtherPurgeNamesAnUndeliveredEventKeptOnesAndIdempotencyKeys() {
+        once(Customer.Action.MAIL, "cy", "hello").orElseThrow();
         note("transfer", "begun", false);
 
         assertThat(done(hosts.host("r2").purge(TIMEOUT)))
                 .anyMatch(line -> line.contains("the kind account keeps the events"))
+                .anyMatch(line -> line.contains("idempotency keys"))
                 .filteredOn(line -> !line.contains("ringfence erase"))
                 .singleElement()
                 .asString()
@@ -255,7 +257,8 @@ class ErasureTest {
         List<String> keys = Stream.of("1", "2", "3", "4").map(n -> SECRET + n).toList();
         submit(0, Customer.Action.NAME, "finished", "kept").orElseThrow();
         submit(0, Customer.Action.DELETE, "finished", "").orElseThrow();
-        for (String key : keys) submit(1, Customer.Action.NAME, key, SECRET).orElseThrow();
+        for (String key : keys) once(Customer.Action.NAME, key, SECRET).orElseThrow();
+        once(Customer.Action.ECHO, "eventless", SECRET).orElseThrow();
         submit(1, Customer.Action.REMIND, keys.get(0), "").orElseThrow();
         assertThat(submit(2, Customer.Action.FAIL, keys.get(0), "").toString()).contains(SECRET);
         await(() -> assertThat(reports.strings("SELECT key FROM customers")).containsAll(keys));
@@ -289,7 +292,7 @@ class ErasureTest {
                             .erase(
                                     Map.of(
                                             "customer",
-                                            List.of(keys.get(3), "nobody"),
+                                            List.of(keys.get(3), "nobody", "eventless"),
                                             "account",
                                             keys),
                                     LIMIT);
@@ -309,6 +312,8 @@ class ErasureTest {
                 .isNotEmpty();
         assertThat(done(customers(0).state("cy", TIMEOUT))).isEqualTo("hello");
         assertThatOnlyTheDeletedAccountKeepsItsEvents();
+        assertThat(once(Customer.Action.ECHO, "eventless", "new").orElseThrow()).isEqualTo("new");
+        assertThat(once(Customer.Action.ECHO, "cy", "").toString()).contains("already used");
     }
 
     private void assertThatOnlyTheDeletedAccountKeepsItsEvents() throws IOException {

@@ -22,7 +22,6 @@ import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
-import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Published;
@@ -110,7 +109,7 @@ class RepartitionTest {
     }
 
     @Test
-    void entitiesTimersTokensKeptEventsAndTheReadModelContinue() throws Exception {
+    void entitiesTimersKeysTokensKeptEventsAndTheReadModelContinue() throws Exception {
         start(1);
         order();
         for (int partitions : new int[] {3, 2, 4}) {
@@ -130,6 +129,7 @@ class RepartitionTest {
                                     at.index().isAfter(before.index())
                                             && before.epoch().isBefore(at.epoch()));
             assertThat(token()).isGreaterThan(token);
+            assertThatRepeatsGetTheirReplies(1);
             awaitReadModel();
             awaitTable(rounds);
         }
@@ -186,6 +186,7 @@ class RepartitionTest {
         awaitTable(2);
         restore("copy", 1);
 
+        assertThatRepeatsGetTheirReplies(1);
         awaitListed("before this group was restored");
         awaitListed("ringfence outbox accept table.stock");
         awaitTable(2);
@@ -237,6 +238,7 @@ class RepartitionTest {
                                 .isInstanceOf(Outcome.Rejected.class)
                                 .asString()
                                 .contains("ringfence unfreeze"));
+        assertThatRepeatsGetTheirReplies(1);
         assertThat(done(host.entities(Stock.class).state("a0", TIMEOUT))).isEqualTo(1);
         awaitFrozen(true);
 
@@ -301,7 +303,7 @@ class RepartitionTest {
         List<EntryId> entries = new ArrayList<>();
         rounds++;
         for (int n = 0; n < ORDERS; n++) {
-            var added = (Outcome.Done<Long>) add(host.entities(Stock.class), n);
+            var added = (Outcome.Done<Long>) add(n, rounds);
             assertThat(added.result()).isEqualTo(rounds + 1L);
             done(host.entities(Order.class).submit(new Order.Place(id(n), "a" + n, 1), TIMEOUT));
             expected.add(id(n) + " FILLED");
@@ -311,8 +313,17 @@ class RepartitionTest {
         return entries;
     }
 
-    private static Outcome<Long> add(EntityClient<Long, Stock.Command, Long> stock, int article) {
-        return stock.submit(new Stock.Add("a" + article, 2), TIMEOUT).toCompletableFuture().join();
+    private Outcome<Long> add(int article, int round) {
+        return host.entities(Stock.class)
+                .submit(new Stock.Add("a" + article, 2), "round " + round, TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private void assertThatRepeatsGetTheirReplies(int round) {
+        for (int n = 0; n < ORDERS; n++) {
+            assertThat(add(n, round).orElseThrow()).isEqualTo(round + 1L);
+        }
     }
 
     /** Has the characters that separate the parts of a timer's key. */
