@@ -12,12 +12,14 @@ import io.ringfence.TestMember;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.NotDone;
+import io.ringfence.api.internal.Internals;
 import io.ringfence.app.command.Accounts.Book;
 import io.ringfence.app.command.Accounts.Cents;
 import io.ringfence.app.internal.support.Exit;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.Migration;
+import io.ringfence.internal.node.calls.Rewrite;
 import io.ringfence.outbox.EntityOutbox;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -133,16 +135,7 @@ class RewriteTest {
                 root.resolve("old.jsonl"),
                 "{\"key\":\"imported\",\"revision\":1,\"state\":{\"balance\":3,\"fax\":null}}\n");
         scene.stopAll();
-        var consumer =
-                EntityOutbox.each(
-                        "ledger",
-                        Long.class,
-                        (key, event) -> {
-                            EVENTS.add(key + " " + event.sequence());
-                            return Optional.empty();
-                        });
-        Group<?, ?, ?> second = group(new Accounts.Second(), new Coupon());
-        scene.start(scene.setup("old", "r1", second).withOutbox(second, consumer.fromNow()));
+        scene.start(consuming(group(new Accounts.Second(), new Coupon())));
         await(() -> assertThat(scene.online("status")).doesNotContain("waiting for"));
         scene.backUp("shop", "unfinished");
     }
@@ -159,6 +152,17 @@ class RewriteTest {
 
     private static ReplicaSetup<?, ?> release(String data, Entity<?, ?, ?, ?>... kinds) {
         return scene.setup(data, "r1", group(kinds));
+    }
+
+    /** Its consumer gets the events of all kinds. */
+    private static ReplicaSetup<?, ?> consuming(Group<?, ?, ?> group) {
+        EntityOutbox.Handler<Object> handler =
+                (key, event) -> {
+                    EVENTS.add(key + " " + event.sequence());
+                    return Optional.empty();
+                };
+        return scene.setup("old", "r1", group)
+                .withOutbox(group, EntityOutbox.each("all", Object.class, handler).fromNow());
     }
 
     private static EntityClient<Integer, Use, Void> coupons() {
@@ -223,8 +227,22 @@ class RewriteTest {
         scene.online("outbox", "drop", "messages.parked", id, "--partition", partition);
     }
 
+    /** The compaction alone takes longer than that second. */
     @Test
     @Order(4)
+    void aRemovalThatRunsOutOfTimeReopensTheKind() {
+        var partitions = Internals.of(scene.host("r1").groups().get(0).partitions().orElseThrow());
+
+        var removal = partitions.startRewrite("coupon", Rewrite.Goal.REMOVE, Duration.ofSeconds(1));
+
+        assertThat(new NotDone(removal.outcome().toCompletableFuture().join()))
+                .hasMessageContaining("after 1 s");
+        use("remind");
+        use("delete");
+    }
+
+    @Test
+    @Order(5)
     void aRemovedKindStoresNothingUntilItIsReopened() {
         assertThat(scene.online("rewrite", "coupon", "--remove")).contains("empty and closed");
         var rejected = coupons().submit(new Use("c1", "remind"), TIMEOUT).toCompletableFuture();
@@ -238,14 +256,15 @@ class RewriteTest {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void aReleaseWithoutTheStepAndTheKindReadsAllEntities() {
         scene.backUp("shop", "finished", "--freeze");
         scene.online("unfreeze");
 
         scene.stopAll();
 
-        assertReadsAllEntities(release("old", new Finished()));
+        assertReadsAllEntities(consuming(group(new Finished())));
+        await(() -> assertThat(EVENTS).containsExactly("faulty 2", "a1 2"));
     }
 
     private static void assertReadsAllEntities(ReplicaSetup<?, ?> node) {
@@ -261,7 +280,8 @@ class RewriteTest {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
+    @Tag("release")
     void aBackupFromBeforeTheRewritesRefusesThatRelease() {
         scene.stopAll();
         ReplicaSetup<?, ?> restored = release("earlier", new Finished());
@@ -273,7 +293,7 @@ class RewriteTest {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     @Tag("release")
     void aLaterBackupKeepsItsMarksInAnotherNumberOfPartitions() {
         scene.stopAll();
