@@ -3,7 +3,6 @@ package io.ringfence.api.internal.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.EventCodec;
-
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.function.Supplier;
