@@ -19,13 +19,14 @@ final class Gate implements AutoCloseable {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 50;
+    private static final Mode.Stored UNKNOWN = new Mode.Stored(Mode.FENCED, 0);
 
     /** The name of a gate's connection while its node may have requests in flight. */
     private static final String OPEN = "carts: gate open";
 
     private final String jdbcUrl;
     private final Thread follower = new Thread(this::follow, "carts-gate");
-    private Mode.Stored seen = new Mode.Stored(Mode.FENCED, 0);
+    private Mode.Stored seen = UNKNOWN;
     private long seenNanos;
     private int inFlight;
 
@@ -79,6 +80,7 @@ final class Gate implements AutoCloseable {
                     sql.setNetworkTimeout(Runnable::run, (int) MODE_AGE_MAX.toMillis());
                     poll(sql);
                 } catch (SQLException e) {
+                    see(UNKNOWN, System.nanoTime()); // A switch no longer waits for this node.
                     LoggerFactory.getLogger(Gate.class).error("cannot read the mode: {}", e + "");
                     TimeUnit.SECONDS.sleep(1);
                 }

@@ -32,7 +32,10 @@ final class NewProjection {
         for (var next : batch) Summaries.apply(sql, next.entityKey(), next.event());
     }
 
-    /** A cart's old events come first. Waiting for them here keeps their lag out of the pause. */
+    /**
+     * A cart's old events come first. Waiting for them here keeps their lag out of the pause.
+     * Delete this method together with the old service.
+     */
     private static void awaitOldProjection(Connection sql) throws SQLException {
         for (String tag : OldCart.TAGS) {
             while (!Sql.column(sql, PENDING, tag, OldProjection.NAME, tag).isEmpty()) {
