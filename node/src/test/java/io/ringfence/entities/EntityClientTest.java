@@ -532,17 +532,21 @@ class EntityClientTest {
     }
 
     @Test
-    void anImportShowsProgressWhileItsSourceIsOpenAndCancelsIt() {
+    void anImportOutlastsAFreezeShowsProgressAndCancelsItsSource() {
+        join(host.partitioned(SHOP).freeze(TIMEOUT)).forEach(Outcome::orElseThrow);
         var running =
                 Source.single(ImportedEntity.of("open", 1L))
                         .concat(Source.never())
                         .watchTermination(Keep.right())
                         .via(stock.importFlow())
-                        .filter(totals -> totals.imported() > 0)
-                        .toMat(Sink.head(), Keep.both())
+                        .toMat(Sink.queue(), Keep.both())
                         .run(host.system());
+        var frozen = join(running.second().pull());
+        join(host.partitioned(SHOP).unfreeze(TIMEOUT)).forEach(Outcome::orElseThrow);
 
-        assertThat(join(running.second())).isEqualTo(new ImportProgress(1, 0));
+        assertThat(frozen).contains(new ImportProgress(0, 0));
+        await(() -> assertThat(join(running.second().pull())).contains(new ImportProgress(1, 0)));
+        running.second().cancel();
         assertThat(running.first()).succeedsWithin(TIMEOUT);
     }
 

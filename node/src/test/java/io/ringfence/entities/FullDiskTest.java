@@ -4,6 +4,8 @@ import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.ReplicaHost;
@@ -13,6 +15,7 @@ import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.entities.Shop.Order;
+import io.ringfence.entity.ImportedEntity;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.replica.memory.NodeDisk;
 import io.ringfence.outbox.EntityOutbox;
@@ -179,6 +182,12 @@ class FullDiskTest {
             assertThat(join(orders.submit(another, TIMEOUT)))
                     .asString()
                     .contains("r1 is full: the disk of " + directory, "has 25 MiB free");
+            var imported = Source.single(ImportedEntity.of("rice", 1L)).via(stock.importFlow());
+            assertThat(imported.runWith(Sink.last(), host.system()))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("\"rice\" cannot be imported")
+                    .withMessageContaining("r1 is full");
             join(stock.submit(update, TIMEOUT)).orElseThrow();
             assertThat(join(stock.submit(update, "new", TIMEOUT)))
                     .as("a new idempotency key adds data")

@@ -33,6 +33,8 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     /** Exported JSON has all blank fields, so it can exceed a command although its state fits. */
     private static final int PLAIN_REPAIR_BYTES_MAX = 64 << 10;
 
+    private static final int REPAIR_BYTES_MAX = 2 * JsonSource.BYTES_MAX;
+
     private static final EventCodec<EntityQuery> QUERIES = JsonCodec.events(EntityQuery.class);
     private static final byte[] STATE = {'S'};
     private static final byte[] DELETED = {'D'};
@@ -58,6 +60,11 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         if (command instanceof EntityQuery query) return object(QUERY, QUERIES.encode(query));
         if (command instanceof Repair repair) {
             byte[] bytes = repair.bytes();
+            if (bytes.length > REPAIR_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "the JSON of the entity has more than %d bytes: split the entity"
+                                .formatted(REPAIR_BYTES_MAX));
+            }
             return bytes.length <= PLAIN_REPAIR_BYTES_MAX
                     ? object(REPAIR, bytes)
                     : object(LARGE_REPAIR, Deflated.of(bytes));
@@ -80,7 +87,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         Field field = field(Addressed.of(bytes).map(Addressed::command).orElse(bytes));
         if (field.name().equals(REPAIR)) return Repair.of(field.json());
         if (field.name().equals(LARGE_REPAIR)) {
-            return Repair.of(Deflated.restore(field.json(), 2 * JsonSource.BYTES_MAX));
+            return Repair.of(Deflated.restore(field.json(), REPAIR_BYTES_MAX));
         }
         if (field.name().startsWith(AWAITED)) {
             return new Awaited(command(field.name().substring(AWAITED.length()), field.json()));

@@ -138,6 +138,11 @@ class LargeEntityTest {
             assertThat(full.via(at("r3").importFlow()).runWith(Sink.last(), service))
                     .succeedsWithin(TIMEOUT)
                     .isEqualTo(new ImportProgress(1, 0));
+            var huge = Source.single(ImportedEntity.of("a", FULL.repeat(4)));
+            assertThat(huge.via(crates.importFlow()).runWith(Sink.last(), service))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("split the entity");
         } finally {
             service.terminate();
         }
