@@ -125,12 +125,19 @@ public final class CounterEntities {
         return String.valueOf(1_000_000_000 + number);
     }
 
-    /** A verb takes the number of a counter or the two ends of a range. */
+    /**
+     * A verb takes the number of a counter or the two ends of a range. With an idempotency key,
+     * which the last release lacks, the key and a timeout in milliseconds follow the number.
+     */
     private Object respond(String[] words) {
         int first = Integer.parseInt(words[1]);
         int end = Integer.parseInt(words[words.length - 1]);
         return switch (words[0]) {
             case "add" -> submit(new Add(key(first), 1, false)).join().orElseThrow();
+            case "add-once" ->
+                    counters.submit(new Add(key(first), 1, false), words[2], Duration.ofMillis(end))
+                            .toCompletableFuture()
+                            .join();
             case "read" ->
                     counters.state(key(first), WITHIN)
                             .toCompletableFuture()

@@ -33,12 +33,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -51,6 +54,9 @@ import java.util.stream.Stream;
 final class CounterCluster extends SampleCluster implements AutoCloseable {
     private static final String PARTITION = "counters-0";
     private static final Path WRONG = Path.of("target", "histories", "SegmentsIT.txt");
+
+    /** The counter of the commands with idempotency keys. Few other commands reach it. */
+    private static final int KEYED = 3;
 
     private final int count;
 
@@ -183,6 +189,66 @@ final class CounterCluster extends SampleCluster implements AutoCloseable {
         } finally {
             requests.readLock().unlock();
         }
+    }
+
+    /** The check of the history would find the command, if it were applied. */
+    void awaitKeyRejectedAt(Node node) {
+        await(
+                "a command with an idempotency key awaits the upgrade",
+                () -> {
+                    Answer<JsonNode> answer = request(node, "add-once", KEYED, "early", 300);
+                    assertThat(answer.isDone()).isFalse();
+                    return answer.toString().contains("waiting for an upgrade");
+                });
+    }
+
+    /**
+     * During the fault, clients send each command to all nodes at once, with an idempotency key.
+     * Afterwards they repeat all commands. The history has one operation for each key.
+     */
+    void repeatKeysDuring(Runnable fault) {
+        Map<String, JsonNode> replies = new ConcurrentHashMap<>();
+        Queue<String> unknown = new ConcurrentLinkedQueue<>();
+        try (Workers clients = new Workers()) {
+            clients.start(
+                    2,
+                    Duration.ofMillis(20),
+                    (worker, number) -> addOnce(worker + "-" + number, replies, unknown));
+            clients.awaitMore(cluster, 10, TestCluster.FORMING, replies::size);
+            fault.run();
+            clients.awaitMore(cluster, 10, TestCluster.FORMING, replies::size);
+            clients.stop();
+        }
+        Node leader = leader();
+        replies.forEach(
+                (key, first) -> assertThat(addOnce(leader, key).done()).as(key).isEqualTo(first));
+        Report.line(
+                "%d keys were repeated, with %d unknown outcomes", replies.size(), unknown.size());
+    }
+
+    private void addOnce(String key, Map<String, JsonNode> replies, Queue<String> unknown) {
+        IntConsumer atNode =
+                node -> {
+                    Answer<JsonNode> answer = addOnce(cluster.nodes().get(node), key);
+                    if (answer instanceof Answer.Unknown) unknown.add(key);
+                    if (!answer.isDone()) return;
+                    JsonNode first = replies.computeIfAbsent(key, any -> answer.done());
+                    assertThat(answer.done()).as(key).isEqualTo(first);
+                };
+        requested.add(KEYED);
+        recorder.keep(
+                key,
+                String.valueOf(KEYED),
+                new Call.Add(1),
+                () -> {
+                    Workers.runOnce(cluster.nodes().size(), atNode);
+                    assertThat(replies).containsKey(key);
+                    return new Answer.Done<>(total(replies.get(key)));
+                });
+    }
+
+    private Answer<JsonNode> addOnce(Node node, String key) {
+        return request(node, "add-once", KEYED, key, TestCluster.FORMING.toMillis());
     }
 
     void awaitRequests() {

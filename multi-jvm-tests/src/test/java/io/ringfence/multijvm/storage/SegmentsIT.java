@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Entities, their timers and their waiting events are upgraded from the last release, and their
  * segments suffer faults. All of that happens under load, and a node leads after its fault, so that
- * its segments are read.
+ * its segments are read. Idempotency keys wait for the upgrade, and are repeated at all nodes while
+ * the leader is killed.
  */
 class SegmentsIT {
     private static final int FEW = 2_000;
@@ -74,6 +75,7 @@ class SegmentsIT {
         fillThroughTheRelease();
         // The clients write only to the first segment, so the others stay.
         counters.startLoad(FEW / 10);
+        counters.awaitKeyRejectedAt(r1);
         rollBackAndActivate(
                 node -> {
                     node.kill();
@@ -81,7 +83,8 @@ class SegmentsIT {
                 });
 
         // Only r2 still has the embedded database, and so a single copy of its segments.
-        killDuringASnapshot(r2);
+        counters.lead(r2);
+        counters.repeatKeysDuring(() -> killDuringASnapshot(r2));
         fetchOnlyWhatIsMissing(r2);
         damage(r1, "was repaired from the database");
         damage(r2, "Check the disk of");
@@ -159,6 +162,7 @@ class SegmentsIT {
      */
     private void rollBackAndActivate(Consumer<Node> ending) {
         counters.serveFrom(r1);
+        counters.awaitKeyRejectedAt(r1);
         counters.setTimers();
         counters.snapshot();
         counters.awaitRequests();
