@@ -1,6 +1,5 @@
 package io.ringfence.app.command;
 
-import static io.ringfence.app.command.ErasureShop.once;
 import static io.ringfence.Eventually.await;
 import static io.ringfence.Secret.SECRET;
 import static io.ringfence.Secret.filesWithSecret;
@@ -12,6 +11,7 @@ import static io.ringfence.app.command.ErasureShop.SHOP;
 import static io.ringfence.app.command.ErasureShop.customers;
 import static io.ringfence.app.command.ErasureShop.hosts;
 import static io.ringfence.app.command.ErasureShop.note;
+import static io.ringfence.app.command.ErasureShop.once;
 import static io.ringfence.app.command.ErasureShop.relationFiles;
 import static io.ringfence.app.command.ErasureShop.reports;
 import static io.ringfence.app.command.ErasureShop.root;

@@ -1,11 +1,11 @@
 package io.ringfence.internal.node.calls;
 
-import io.ringfence.internal.replica.state.SnapshotSegments;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.internal.node.partition.NodePartitions;
 import io.ringfence.internal.node.partition.PartitionHost;
 import io.ringfence.internal.replica.context.PublishedState;
 import io.ringfence.internal.replica.entity.store.EntityDirectory;
+import io.ringfence.internal.replica.state.SnapshotSegments;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.internal.snapshot.ReplicaRows;
 import io.ringfence.protocol.ReplicaId;

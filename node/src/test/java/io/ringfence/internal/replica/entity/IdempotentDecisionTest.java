@@ -1,6 +1,5 @@
 package io.ringfence.internal.replica.entity;
 
-import io.ringfence.entity.internal.Repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +14,7 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.Awaited;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Idempotent;
+import io.ringfence.entity.internal.Repair;
 import io.ringfence.internal.replica.entity.store.EntityMap;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.effects.EncodedDecision;

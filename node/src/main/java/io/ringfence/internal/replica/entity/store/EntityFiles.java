@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica.entity.store;
 
-import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.levels.EntityPages;
+import io.ringfence.internal.replica.entity.levels.IdempotencyRecord;
 import io.ringfence.internal.replica.entity.levels.Merges;
 import io.ringfence.internal.replica.entity.levels.Segment;
 import io.ringfence.internal.replica.entity.levels.SegmentLayout;
