@@ -33,10 +33,11 @@ record OldJournal(Connection sql, Serialization serialization) {
             LEFT JOIN LATERAL (
               SELECT * FROM snapshot WHERE persistence_id = id ORDER BY sequence_number DESC LIMIT 1
             ) s ON true, LATERAL (
-              SELECT s.sequence_number, snapshot_ser_id, snapshot_ser_manifest, snapshot_payload
+              SELECT s.sequence_number, snapshot_ser_id, snapshot_ser_manifest, snapshot_payload,
+                false AS deleted
               WHERE s.sequence_number IS NOT NULL
               UNION ALL
-              SELECT sequence_number, event_ser_id, event_ser_manifest, event_payload
+              SELECT sequence_number, event_ser_id, event_ser_manifest, event_payload, deleted
               FROM event_journal
               WHERE persistence_id = id AND sequence_number > coalesce(s.sequence_number, 0)
             ) item ORDER BY item.sequence_number
@@ -77,6 +78,11 @@ record OldJournal(Connection sql, Serialization serialization) {
             while (row.next()) {
                 String key = PersistenceId.extractEntityId(row.getString(1));
                 var before = carts.getOrDefault(key, ImportedEntity.of(key, Cart.EMPTY));
+                if (row.getBoolean("deleted")) {
+                    // The plugin keeps the last deleted event only for its sequence number.
+                    carts.put(key, before.withSequence(row.getLong(2)));
+                    continue;
+                }
                 Object stored =
                         serialization
                                 .deserialize(row.getBytes(5), row.getInt(3), row.getString(4))

@@ -150,6 +150,24 @@ class SwitchTest {
     }
 
     @Test
+    void deletedEventsStayDeleted() throws Exception {
+        add("max", 1);
+        repeatEvent(sql, "max");
+        assertSummary("max", 1);
+        Sql.update(
+                sql,
+                "DELETE FROM event_journal WHERE persistence_id = 'Cart|max' AND sequence_number ="
+                    + " 1");
+        Sql.update(
+                sql, "UPDATE event_journal SET deleted = true WHERE persistence_id = 'Cart|max'");
+
+        switchTo(Mode.NEW);
+        assertEquals(5, add("max", 5));
+        switchTo(Mode.OLD);
+        assertEquals(tea(5), node.carts().get("max"));
+    }
+
+    @Test
     void aRequestWaitsUntilAnInterruptedSwitchIsRepeated() throws Exception {
         int pieces = 0;
         for (Mode left : List.of(Mode.FENCED, Mode.LEAVING_NEW)) {

@@ -20,7 +20,7 @@ class ExamplesIT {
     /** {@link FromAkkaIT} runs it on three nodes. */
     @Test
     void theCartsMoveFromAkkaPersistenceAndBack() throws IOException {
-        assertPasses("from-akka", 6);
+        assertPasses("from-akka", 7);
     }
 
     /** Other tests compile and run its service for each change. */
