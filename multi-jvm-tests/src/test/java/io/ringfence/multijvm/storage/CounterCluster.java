@@ -210,9 +210,10 @@ final class CounterCluster extends SampleCluster implements AutoCloseable {
         Map<String, JsonNode> replies = new ConcurrentHashMap<>();
         Queue<String> unknown = new ConcurrentLinkedQueue<>();
         try (Workers clients = new Workers()) {
+            // Without pauses, so that the fault finds commands in flight.
             clients.start(
-                    2,
-                    Duration.ofMillis(20),
+                    4,
+                    Duration.ofMillis(1),
                     (worker, number) -> addOnce(worker + "-" + number, replies, unknown));
             clients.awaitMore(cluster, 10, TestCluster.FORMING, replies::size);
             fault.run();
