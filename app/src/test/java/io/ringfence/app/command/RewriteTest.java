@@ -281,7 +281,6 @@ class RewriteTest {
 
     @Test
     @Order(7)
-    @Tag("release")
     void aBackupFromBeforeTheRewritesRefusesThatRelease() {
         scene.stopAll();
         ReplicaSetup<?, ?> restored = release("earlier", new Finished());
