@@ -157,7 +157,7 @@ class SwitchTest {
         Sql.update(
                 sql,
                 "DELETE FROM event_journal WHERE persistence_id = 'Cart|max' AND sequence_number ="
-                    + " 1");
+                        + " 1");
         Sql.update(
                 sql, "UPDATE event_journal SET deleted = true WHERE persistence_id = 'Cart|max'");
 
