@@ -154,10 +154,9 @@ class SwitchTest {
         add("max", 1);
         repeatEvent(sql, "max");
         assertSummary("max", 1);
-        Sql.update(
-                sql,
-                "DELETE FROM event_journal WHERE persistence_id = 'Cart|max' AND sequence_number ="
-                        + " 1");
+        String delete =
+                "DELETE FROM event_journal WHERE persistence_id = ? AND sequence_number = 1";
+        Sql.update(sql, delete, "Cart|max");
         Sql.update(
                 sql, "UPDATE event_journal SET deleted = true WHERE persistence_id = 'Cart|max'");
 
