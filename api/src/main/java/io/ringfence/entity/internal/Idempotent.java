@@ -43,7 +43,7 @@ public record Idempotent(Object value, String hash) implements ValueText.Wrapper
 
     /** Tells the command from others with the same key. Equal values have equal JSON. */
     public long digest(Kind<?, ?, ?, ?> kind) {
-        return ByteBuffer.wrap(sha256(kind.encodeCommand(value))).getLong();
+        return ByteBuffer.wrap(sha256(kind.storedCommand(value))).getLong();
     }
 
     /** The JSON of a reply, as it is stored for repeats. */

@@ -44,6 +44,7 @@ public final class Kind<S, C, E, R> {
     private final Class<?> commandClass;
     private final boolean replies;
     private final Codec<C, R> commands;
+    private final JsonEvents<C> storedCommands;
     private final JsonEvents<E> events;
     private final EventCodec<E> wholeEvents;
     private final Revisions<S> states;
@@ -57,6 +58,7 @@ public final class Kind<S, C, E, R> {
         this.commandClass = types.classOf(ReleaseTypes.COMMANDS);
         this.replies = types.classOf(ReleaseTypes.REPLIES) != Void.class;
         this.commands = new JsonCommands<>(types.command(), types.reply(), true);
+        this.storedCommands = new JsonEvents<>(types.command());
         this.events = new JsonEvents<>(types.event());
         this.wholeEvents = new JsonEvents<>(types.event().whole());
         this.states = new Revisions<>(name, types, Internals.of(entity.migration()), group);
@@ -127,6 +129,11 @@ public final class Kind<S, C, E, R> {
 
     public String idOf(Object command) {
         return EntityIds.of(name, entity.key(command(command)));
+    }
+
+    /** In the form that the group's shape keeps from release to release. It is not read back. */
+    byte[] storedCommand(Object command) {
+        return storedCommands.encode(command(command));
     }
 
     byte[] encodeCommand(Object command) {

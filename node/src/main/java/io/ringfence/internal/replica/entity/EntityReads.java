@@ -29,18 +29,40 @@ final class EntityReads<C> implements ReadAhead<C> {
     /** How many of the waiting requests, and how many timers, one batch covers. */
     private static final int WINDOW = 256;
 
-    /** Has the key of an {@link IdempotencyRecord} if the request needs one besides its entity. */
-    private record Decoded<C>(C request, String id, Optional<String> recordKey) {
-        /** Only a key that was used before needs its entity's mark. Never blocks. */
-        Optional<String> markKey(EntityMap state) {
-            return recordKey
-                    .filter(key -> state.isInMemory(key) && state.get(key) != null)
-                    .map(IdempotencyRecord::markOf);
+    private static final class Decoded<C> {
+        private final C request;
+        private final String id;
+
+        /**
+         * That of its {@link IdempotencyRecord}; null without one, and once it is known to be new.
+         */
+        private String recordKey;
+
+        Decoded(C request, String id) {
+            this.request = request;
+            this.id = id;
+            this.recordKey =
+                    Idempotent.in(request)
+                            .map(once -> IdempotencyRecord.keyOf(id, once.hash()))
+                            .orElse(null);
+        }
+
+        /**
+         * What the decision reads next, besides its entity. Only a key that was used before needs
+         * its entity's mark. Never blocks.
+         */
+        Optional<String> nextRecord(EntityMap state) {
+            if (recordKey == null) return Optional.empty();
+            if (!state.isInMemory(recordKey)) return Optional.of(recordKey);
+            if (state.get(recordKey) != null) {
+                return Optional.of(IdempotencyRecord.markOf(recordKey));
+            }
+            recordKey = null;
+            return Optional.empty();
         }
 
         Stream<String> reads(EntityMap state) {
-            if (recordKey.isEmpty()) return Stream.of(id);
-            return Stream.concat(Stream.of(id, recordKey.get()), markKey(state).stream());
+            return nextRecord(state).map(key -> Stream.of(id, key)).orElseGet(() -> Stream.of(id));
         }
     }
 
@@ -128,9 +150,10 @@ final class EntityReads<C> implements ReadAhead<C> {
     public boolean isLoaded(Object state, Payload request) {
         Optional<Decoded<C>> read = decoded(request);
         EntityMap entities = (EntityMap) state;
-        return ofRequests.isLoaded(entities, read.map(Decoded::id))
-                && ofRequests.isLoaded(entities, read.flatMap(Decoded::recordKey))
-                && ofRequests.isLoaded(entities, read.flatMap(each -> each.markKey(entities)));
+        return ofRequests.isLoaded(entities, read.map(each -> each.id))
+                // The first may find the record, and the second then needs the mark.
+                && ofRequests.isLoaded(entities, read.flatMap(each -> each.nextRecord(entities)))
+                && ofRequests.isLoaded(entities, read.flatMap(each -> each.nextRecord(entities)));
     }
 
     @Override
@@ -175,7 +198,7 @@ final class EntityReads<C> implements ReadAhead<C> {
 
     @Override
     public Optional<String> keyOf(Payload request) {
-        return decoded(request).map(Decoded::id);
+        return decoded(request).map(each -> each.id);
     }
 
     private Optional<Decoded<C>> decoded(Payload request) {
@@ -183,13 +206,7 @@ final class EntityReads<C> implements ReadAhead<C> {
         if (known != null) return Optional.of(known);
         try {
             C read = machine.codec().decodeCommand(request.toByteArray());
-            String id = machine.key(read);
-            known =
-                    new Decoded<>(
-                            read,
-                            id,
-                            Idempotent.in(read)
-                                    .map(once -> IdempotencyRecord.keyOf(id, once.hash())));
+            known = new Decoded<>(read, machine.key(read));
             decoded.put(request, known);
             return Optional.of(known);
         } catch (Throwable e) {
@@ -200,7 +217,7 @@ final class EntityReads<C> implements ReadAhead<C> {
 
     @Override
     public Optional<C> take(Payload request) {
-        return Optional.ofNullable(decoded.remove(request)).map(Decoded::request);
+        return Optional.ofNullable(decoded.remove(request)).map(each -> each.request);
     }
 
     @Override
