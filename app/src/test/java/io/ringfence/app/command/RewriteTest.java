@@ -2,7 +2,6 @@ package io.ringfence.app.command;
 
 import static io.ringfence.Eventually.await;
 import static io.ringfence.TestMember.TIMEOUT;
-
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -136,7 +136,7 @@ public record EntityEvent(
         if (write.isSplice()) return entities.spliced(id, new Splice(value), side);
         if (leavesCount) return entities.with(id, StoredEntity.left(sequence), side);
         if (write == Write.NONE) {
-            return side.remembered().map(added -> entities.with(id, added)).orElse(entities);
+            return side.remembered().map(added -> entities.withOnly(id, added)).orElse(entities);
         }
         return entities.with(id, write == Write.DELETE ? null : value, side);
     }

@@ -162,7 +162,7 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     public <S> S purged(S state, long steadyMillis, int format) {
         EntityMap entities = (EntityMap) state;
         if (Feature.IDEMPOTENCY_KEYS.isActive(format)) {
-            entities = entities.with("", IdempotencyRecord.mark(steadyMillis));
+            entities = entities.withOnly("", IdempotencyRecord.mark(steadyMillis));
         }
         return (S) entities.merged();
     }

@@ -318,7 +318,7 @@ public final class EntityMap {
     }
 
     /** Stores only a record of that entity. A mark counts as the entity's deletion. */
-    public EntityMap with(String id, IdempotencyRecord added) {
+    public EntityMap withOnly(String id, IdempotencyRecord added) {
         return with(List.of(change(id, added)), added.isMark() ? id : null, timers);
     }
 

@@ -27,7 +27,7 @@ class SegmentCacheTest {
         try (StoredReplica replica = new StoredReplica(data)) {
             EntityMap state = replica.files.empty();
             for (int n = 0; n < KEYS; n++) {
-                state = state.with(id(n), IdempotencyRecord.of(hash(n), 0, 1, n, new byte[0]));
+                state = state.withOnly(id(n), IdempotencyRecord.of(hash(n), 0, 1, n, new byte[0]));
             }
             replica.snapshot(state.merged());
             directory = replica.directory;

@@ -118,10 +118,10 @@ class StoredKeysTest {
             write("e/old", n, 5_000);
             for (String id : neighbours) write(id, n, 1_000_000);
         }
-        state = state.with("e/b", IdempotencyRecord.mark(now));
+        state = state.withOnly("e/b", IdempotencyRecord.mark(now));
         restart();
         write("e/b", 200, 1_000_000);
-        state = state.with("", IdempotencyRecord.mark(now + 5_000)).merged();
+        state = state.withOnly("", IdempotencyRecord.mark(now + 5_000)).merged();
         restart();
 
         assertThat(has("e/b", 200)).isTrue();
