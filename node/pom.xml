@@ -159,6 +159,7 @@
                                 <include>io/ringfence/entities/Notes*.class</include>
                                 <include>io/ringfence/entities/Shop*.class</include>
                                 <include>io/ringfence/internal/Contexts.class</include>
+                                <include>io/ringfence/internal/replica/entity/store/StoredReplica*.class</include>
                                 <include>io/ringfence/internal/replica/table/Rows.class</include>
                                 <include>io/ringfence/persistence/**</include>
                                 <include>io/ringfence/ReadModel.class</include>
