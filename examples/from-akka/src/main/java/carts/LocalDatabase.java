@@ -17,7 +17,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Stands in for the PostgreSQL that your service already has. */
+/** A local substitute for the PostgreSQL that your service already has. */
 public record LocalDatabase(DataDirectory directory, EmbeddedPostgres server)
         implements AutoCloseable {
 
