@@ -89,6 +89,7 @@
         <assertj.version>3.27.7</assertj.version>
         <bouncycastle.version>1.84</bouncycastle.version>
         <httpclient.version>5.6.5</httpclient.version>
+        <selenium.version>4.53.0</selenium.version>
         <archunit.version>1.4.2</archunit.version>
         <!-- The last that runs on Java 17. -->
         <google-java-format.version>1.28.0</google-java-format.version>
