@@ -183,7 +183,7 @@ class StoredTimersTest {
         assertThat(
                         server.strings(
                                 "SELECT key || '#' || timer FROM clocks_history WHERE timer IS NOT"
-                                        + " NULL AND key <> 'old' ORDER BY id"))
+                                        + " NULL AND key <> 'old' ORDER BY key, id"))
                 .isEqualTo(expected);
         assertThat(done(clocks().scan("c", "", 500, TIMEOUT)).values())
                 .hasSize(CLOCKS)
@@ -223,7 +223,7 @@ class StoredTimersTest {
         await(() -> assertThat(replica().effects().status().timers()).isZero());
     }
 
-    /** Schedules timers that are due together, and takes a snapshot. Returns their order. */
+    /** Schedules timers that are due together, and takes a snapshot. Returns them by entity. */
     private List<String> windAll() {
         long atMillis = System.currentTimeMillis() + 1_500;
         List<String> names = IntStream.range(0, TIMERS_EACH).mapToObj("t%02d"::formatted).toList();
