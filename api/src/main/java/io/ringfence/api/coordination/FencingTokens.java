@@ -35,7 +35,13 @@ public final class FencingTokens implements Extension {
         leases.add(lease);
     }
 
-    /** The token of the lease with that name; empty unless this node certainly holds it now. */
+    /**
+     * The token of the lease with that name; empty unless this node certainly holds it now.
+     *
+     * <p>Akka names the lease of a shard {@code SYSTEM-shard-TYPE-SHARD}, with the names of the
+     * actor system and of the entity's type, and the shard's id. By default that id is {@code
+     * Math.abs(entityId.hashCode() % numberOfShards)}.
+     */
     public Optional<EntryId> of(String lease) {
         return leases.stream()
                 .filter(known -> known.getSettings().leaseName().equals(lease))

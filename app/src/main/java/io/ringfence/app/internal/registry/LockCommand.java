@@ -31,7 +31,15 @@ import picocli.CommandLine.Parameters;
                     + " time.",
             "It waits until the lease is free, and releases it when the command and all that it"
                     + " started have ended. If the lease is lost, it ends them.",
-            "The command has the lease's token in the variable RINGFENCE_LOCK_TOKEN."
+            "The command has the lease's token in the variable RINGFENCE_LOCK_TOKEN.",
+            "",
+            "If renewal fails, the processes get SIGTERM when a quarter of the TTL is left, and"
+                    + " SIGKILL 10 s later, or sooner if the lease ends. SIGTERM to lock gives them"
+                    + " 10 s too. In a systemd unit set KillMode=mixed, or a second SIGTERM may"
+                    + " interrupt their cleanup.",
+            "Use setsid to start a server that should outlive the command. Processes are"
+                    + " recognized by the inherited variable RINGFENCE_LOCKS. Without it (env -i,"
+                    + " sudo), and on macOS, a process is found only while its parent runs."
         },
         footerHeading = "%nExit codes: those of the command, and%n",
         footer = {
