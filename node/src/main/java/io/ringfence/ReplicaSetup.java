@@ -170,6 +170,8 @@ public final class ReplicaSetup<C, R> extends Facade<StandaloneServer<ReplicaHos
     /**
      * Adds a group. It has the same voters, a log and a leader of its own, and shares the database,
      * its connections and the actor system. {@link ReplicaHost#group(Group)} gives access to it.
+     * After a start, and when nodes join or leave, the leaders are rebalanced evenly, even those
+     * that an operator has moved.
      */
     public ReplicaSetup<C, R> withGroup(Group<?, ?, ?> another) {
         for (String name : another.names()) {

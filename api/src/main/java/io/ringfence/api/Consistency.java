@@ -26,9 +26,15 @@ public record Consistency(Kind kind, Term epoch, Index index) {
          * #LINEARIZABLE} if read leases are off, or while the leader has no lease.
          */
         LEASE,
-        /** Reads from the contacted node's replica, once that has applied a given entry. */
+        /**
+         * Reads from the contacted node's replica, once that has applied a given entry. The outcome
+         * is {@code Rejected(BadRequest)} if that entry was lost, for example by a recovery.
+         */
         AT_LEAST,
-        /** Reads the current state of the contacted node's replica. Also works without a leader. */
+        /**
+         * Reads the current state of the contacted node's replica, unless that is being rebuilt.
+         * Also works without a leader. After 10 s without such reads, the next may take 100 ms.
+         */
         LOCAL
     }
 

@@ -8,6 +8,12 @@ import java.util.Map;
  * The log position and the time of a command or a query. Those of a command are the same on every
  * replica.
  *
+ * <p>A linearizable query gets the leader's time from when it started to confirm the read, or the
+ * time of an earlier write that is still in flight. So under one leader, such reads and writes
+ * never go back in time. An {@code at-least} or {@code local} query gets the leader's last known
+ * time plus what has elapsed on its node since, so two of them can differ by a network delay. A
+ * node that has reached no leader since its start uses its own clock.
+ *
  * @param entryId the command's entry; increases with every command. A query gets the last entry
  *     that its state includes
  * @param timeMillis the replicated clock, in milliseconds since the Unix epoch; never decreases

@@ -11,13 +11,13 @@ import java.util.Set;
 /**
  * One kind of entity, such as an account or an order: the rules of a single key. Several kinds
  * share a group, as in {@code Group.of("bank", new Account(), new Transfer())}. Idle entities are
- * on the replicas' disks, and not in the heap.
+ * on the replicas' disks. The heap only lists their files, about 250 for each GB.
  *
  * <p>One instance serves all keys of its kind, on several threads, so it keeps no state in its
  * fields. Its methods must not block. The four types are stored as JSON, and the class has to name
  * them.
  *
- * @param <S> the state of one entity, of at most 1 MiB as JSON
+ * @param <S> the state of one entity, of at most 1 MiB as JSON with the names of its timers
  * @param <C> commands and queries. The class of a command selects its kind, so two kinds cannot
  *     share this type
  * @param <E> events

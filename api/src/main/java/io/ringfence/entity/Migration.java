@@ -77,7 +77,13 @@ public final class Migration<S> extends Facade<List<MigrationStep>> {
     }
 
     /**
-     * Adds a revision.
+     * Adds a revision. A client without this step cannot read the states that it has converted.
+     *
+     * <p>Until the release is active, a field that a command has changed is stored as {@code back}
+     * returns it, and other fields keep their stored values. So 1,250 cents that the release reads
+     * as 12 euros, and raises to 13, become 1,300 cents. The elements of a list are matched to the
+     * stored ones by their content, by their field {@code id}, or else by their first field and
+     * their first text. A write waits if an element that loses data cannot be matched.
      *
      * @param forward converts a state of the revision before. If it throws or returns null, the
      *     commands and reads of that entity are rejected, and its stored state stays as it is

@@ -35,7 +35,8 @@ public final class EntityOutbox<E> extends Facade<EntityHandler<E>> {
     public interface Handler<E> {
         /**
          * @param key of the entity. The idempotency key is {@link Published#key}
-         * @return a command for any kind of the group, which is decided once
+         * @return a command for any kind of the group, which is decided once. It travels as a
+         *     message if its key belongs to another partition, or if it has to be held
          */
         @SuppressWarnings("ExtendsObject") // Kotlin infers Optional.empty() from the bound
         Optional<? extends Object> handle(String key, Published<E> next) throws Exception;

@@ -124,7 +124,9 @@ public sealed interface Outbox<E, C> {
      * ringfence_outbox_position}, which is created if it is missing. If the position has gone back,
      * or another group wrote it, delivery stops until {@code GroupHandle.acceptPosition}.
      *
-     * @param target preferably a pool; each batch takes one connection from it
+     * @param target preferably a pool; each batch takes one connection from it. All outboxes and
+     *     tables together take at most half of the pool, and a single one takes one connection
+     *     fewer, but at least one
      */
     static <E, C> Outbox<E, C> jdbc(String name, DataSource target, SqlHandler<E> handler) {
         Objects.requireNonNull(handler, "handler");

@@ -32,7 +32,7 @@ public final class StateTable<S> extends Facade<TableDefinition<S>> {
          * Called on a thread for each partition. It may miss intermediate states, and may get the
          * same state again, so it must replace what it wrote for that key. It must not end the
          * transaction. After an exception the entity's row is not written, and the call is repeated
-         * later. Other entities go on.
+         * later. Other entities go on, but the table counts as failing after 20 refusals in a row.
          *
          * @param key as the table has it, which escapes NUL
          * @param state empty if the entity was deleted. As in the row, U+FFFD replaces NUL

@@ -14,11 +14,10 @@ import javax.sql.DataSource;
 
 /** Runs the manual's script for one's own PostgreSQL as psql does, which the build lacks. */
 final class ErasureScript {
-    private static final Path MANUAL = Path.of("../docs/use/reports.md");
+    private static final Path FILE = Path.of("../deploy/after-erasure.sql");
     private static final Pattern SCRIPT =
             Pattern.compile(
-                    "```sql\n\\\\set ON_ERROR_STOP on\n\\\\set tables '(.*?)'\n(.*?)```",
-                    Pattern.DOTALL);
+                    "\\\\set ON_ERROR_STOP on\n\\\\set tables '(.*?)'\n(.*)", Pattern.DOTALL);
 
     /** Only the lines within a statement are indented. */
     private static final String END_OF_STATEMENT = ";\n(?! |END)";
@@ -32,8 +31,8 @@ final class ErasureScript {
     }
 
     static void run(Connection sql) throws IOException, SQLException {
-        Matcher found = SCRIPT.matcher(Files.readString(MANUAL));
-        assertThat(found.find()).as("the manual has the script").isTrue();
+        Matcher found = SCRIPT.matcher(Files.readString(FILE));
+        assertThat(found.find()).as("the script names its tables").isTrue();
         String tables = found.group(1);
         String script =
                 found.group(2).replace(":'tables'", "'" + tables + "'").replace(":tables", tables);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
                     + " may drop the earlier steps of the migration.",
             "Afterwards, no release without that revision starts. The command yields to other"
                     + " writes, needs all nodes and an admin token, and can be repeated. Exit code"
-                    + " 4 means that something remains."
+                    + " 4 means that something remains. A watch that is far behind fails."
         })
 public final class RewriteCommand extends PurgingCommand {
     @Parameters(index = "0", paramLabel = "KIND", description = "The name of the kind.")

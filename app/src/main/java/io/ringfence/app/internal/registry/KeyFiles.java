@@ -95,7 +95,9 @@ public final class KeyFiles {
                 "The file may also be a JSON array of such objects.",
                 "Existing keys are overwritten. The command can be repeated after a failure.",
                 "In a group of entities, import KIND [FILE] creates entities, with an admin token:",
-                "  {\"key\":\"17\",\"state\":{\"status\":\"OPEN\"}}"
+                "  {\"key\":\"17\",\"state\":{\"status\":\"OPEN\"}}",
+                "These lines are in UTF-8 or UTF-16. A number may be quoted, and a text may be an"
+                        + " integer. No line removes a state."
             })
     public static final class Import extends ClientCommand {
         private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
