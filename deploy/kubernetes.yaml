@@ -50,9 +50,12 @@ metadata:
 spec:
   serviceName: ringfence-nodes
   replicas: 3
-  # Start all pods at once, because no pod is ready before the group has a quorum.
+  # Start all pods at once, because no pod is ready before the group has a quorum. An existing StatefulSet cannot change
+  # this: run "kubectl delete statefulset NAME --cascade=orphan", which leaves its pods running, and apply this file.
   podManagementPolicy: Parallel
   # With Parallel, a rolling update deletes a pod while another is down, and ignores the budget. Use rollout.sh.
+  # Changing the strategy restarts no pod. Before a server-side apply changes it, run:
+  #   kubectl patch statefulset NAME --patch '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
   updateStrategy:
     type: OnDelete
     # Removes the default from an existing StatefulSet, which would otherwise reject the change.

@@ -36,7 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  1  not done: rejected, not found, a condition failed, cannot start",
             "  2  wrong usage",
             "  3  unknown: it may have been done",
-            "  4  incomplete: erase names what remains"
+            "  4  incomplete: erase or rewrite names what remains"
         })
 final class RingfenceCommand {
     @Option(
