@@ -343,7 +343,9 @@ public final class StoppedNode implements AutoCloseable {
             return ReplicaRules.fold(stored, quarantine(group, stored, UNWRITTEN));
         } catch (CompletionException e) {
             throw new StartupException(
-                    "the journal of replica %s cannot be read: %s. If it is damaged: %s"
+                    ("the journal of replica %s cannot be read: %s. After a timeout, repeat the"
+                                    + " command. If the journal is damaged, and another replica"
+                                    + " or a backup has the data: %s")
                             .formatted(id.replica(), e.getCause().getMessage(), emptying(group)),
                     e);
         }

@@ -16,7 +16,10 @@ import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterCommand.Add;
 import io.ringfence.machines.CounterReply;
+import io.ringfence.persistence.DataDirectory;
+import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -207,6 +210,31 @@ class StoppedNodeTest {
         try (var counter = start(directory)) {
             assertThat(count(counter, 1)).isEqualTo(4);
         }
+    }
+
+    /** In a recovery, the replica that cannot be read may be the last one. */
+    @Test
+    @Tag("release")
+    void anUnreadableJournalIsToBeEmptiedOnlyIfItsDataIsElsewhere() throws Exception {
+        Path directory = copy();
+        try (var opened = DataDirectory.open(directory, "counter", ReplicaId.of("r1"))) {
+            EmbeddedPostgres server = EmbeddedPostgres.start(opened);
+            try (var connection = server.database().connect(TIMEOUT);
+                    var sql = connection.createStatement()) {
+                sql.execute("UPDATE event_journal SET event_payload = 'x'");
+                sql.execute("UPDATE snapshot SET snapshot_payload = 'x'");
+            } finally {
+                server.stop();
+            }
+        }
+
+        String[] recover = {
+            "recover-group", "--group=counter", "--replica=r1", "--data-dir=" + directory
+        };
+        assertThat(terminal.run(Map.of(), recover)).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err())
+                .contains("After a timeout, repeat the command")
+                .contains("another replica or a backup has the data: ringfence empty-replica");
     }
 
     @Test
