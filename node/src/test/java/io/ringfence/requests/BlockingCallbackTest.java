@@ -226,7 +226,7 @@ class BlockingCallbackTest {
     @Test
     void aSlowCallIsLoggedOnceAMinute() {
         AtomicLong nanos = new AtomicLong();
-        SlowCallLog log = new SlowCallLog("limited", nanos::get);
+        SlowCallLog log = new SlowCallLog("limited", 1_000, nanos::get);
         log.running(Thread.currentThread(), "apply", 750);
         for (long second = 1; second <= 61; second++) {
             nanos.set(Duration.ofSeconds(second).toNanos());

@@ -58,12 +58,6 @@ public final class CallMonitor {
         this.observer = observer;
     }
 
-    /** A monitor that logs the slow calls of that group's state machine. */
-    public static CallMonitor logging(String group) {
-        return new CallMonitor(
-                TIMER, INTERVAL_MILLIS_MAX, new SlowCallLog(group, System::nanoTime));
-    }
-
     private static Timer sharedTimer() {
         var executor =
                 new ScheduledThreadPoolExecutor(1, new DaemonThreads("ringfence-call-monitor"));

@@ -28,7 +28,7 @@ public final class Callbacks {
      *     callbacks until one blocks, which saves waking another thread
      */
     public Callbacks(String group, Executor dispatcher) {
-        SlowCallLog log = new SlowCallLog(group, System::nanoTime);
+        SlowCallLog log = new SlowCallLog(group, SlowCallLog.SLOW_MILLIS, System::nanoTime);
         this.outcomes = new CallbackQueue(dispatcher, CallMonitor.TIMER, log);
         this.others = new CallbackQueue(CallbackQueue.THREADS, CallMonitor.TIMER, log);
         this.timeouts = new RequestTimeouts(CallMonitor.TIMER, System::nanoTime, others);

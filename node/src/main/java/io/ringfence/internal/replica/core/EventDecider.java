@@ -235,7 +235,7 @@ public record EventDecider<S, C>(
             errors().logIfUnexpected("deciding on a command", e);
             return EncodedDecision.refused(FailureText.of(e), state);
         } finally {
-            metrics.decided(entry.id(), begun);
+            metrics.decided(begun);
         }
     }
 
@@ -263,7 +263,7 @@ public record EventDecider<S, C>(
             errors().log("deciding on a timer", e);
             return EncodedDecision.refused(FailureText.of(e), state);
         } finally {
-            metrics.decided(id, begun);
+            metrics.decided(begun);
         }
     }
 

@@ -5,8 +5,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.api.internal.client.CallMonitor;
+import io.ringfence.api.internal.client.SlowCallLog;
 import io.ringfence.protocol.Boundary;
-import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.log.Entry;
 import io.ringfence.protocol.internal.message.Response;
 import io.ringfence.protocol.internal.message.SnapshotChunkMessage;
@@ -15,8 +15,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The metrics of a replica. Its actor updates them, but any thread may call {@link #sent}. */
 public final class ReplicaMetrics {
@@ -25,8 +23,8 @@ public final class ReplicaMetrics {
         256, 1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20
     };
 
-    private static final long SLOW_DECISION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaMetrics.class);
+    /** A decision delays all requests and heartbeats. Two checks find one of about 100 ms. */
+    private static final long SLOW_DECISION_MILLIS = 50;
 
     private final Clock clock;
     private final Timer persist;
@@ -47,8 +45,8 @@ public final class ReplicaMetrics {
     private long discarded;
 
     ReplicaMetrics(MeterFactory meters, String group) {
-        this.leaderCalls = CallMonitor.logging(group);
-        this.replicaCalls = CallMonitor.logging(group);
+        this.leaderCalls = monitor(group, SLOW_DECISION_MILLIS);
+        this.replicaCalls = monitor(group, SlowCallLog.SLOW_MILLIS);
         this.clock = meters.clock();
         this.persist =
                 meters.latency("ringfence.persist.latency", "Time to write events to the journal.");
@@ -85,6 +83,14 @@ public final class ReplicaMetrics {
         this.written = chunks(meters, "written");
         this.received = chunks(meters, "received");
         this.sent = chunks(meters, "sent");
+    }
+
+    private static CallMonitor monitor(String group, long slowMillis) {
+        var log = new SlowCallLog(group, slowMillis, System::nanoTime);
+        return new CallMonitor(
+                CallMonitor.TIMER,
+                Math.min(slowMillis / 2, CallMonitor.INTERVAL_MILLIS_MAX),
+                new SlowCallFilter(slowMillis, SlowCallFilter::sample, log));
     }
 
     private static Counter chunks(MeterFactory meters, String way) {
@@ -163,17 +169,10 @@ public final class ReplicaMetrics {
         return now();
     }
 
-    /** Call after a decision. Logs a slow one, which delays all requests and heartbeats. */
-    public void decided(EntryId command, long startNanos) {
+    /** Call after a decision. */
+    public void decided(long startNanos) {
         leaderCalls.exit();
-        long took = since(startNanos);
-        decide.record(took, TimeUnit.NANOSECONDS);
-        if (took < SLOW_DECISION_NANOS) return;
-        LOG.warn(
-                "the state machine took {} ms to decide on the command of entry {}. The leader"
-                        + " handled no other requests meanwhile: decide must not block",
-                TimeUnit.NANOSECONDS.toMillis(took),
-                command);
+        decide.record(since(startNanos), TimeUnit.NANOSECONDS);
     }
 
     public void received(int bytes) {
