@@ -3,6 +3,7 @@ package io.ringfence.style;
 import static io.ringfence.style.Pages.blocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -189,8 +190,31 @@ class DocumentedCodeTest {
         Files.writeString(
                 root.resolve("Tickets.java"), example.replace(":25520", ":" + TestPorts.free()));
 
-        assertThat(runTickets()).contains("sold, 98 left");
-        assertThat(runTickets()).contains("sold, 96 left");
+        assertLinesMatch(
+                List.of(
+                        "INFO PostgreSQL in .* started in .*",
+                        "INFO r1 creates the new group shop in .*",
+                        "INFO r1-\\w+ of group shop: serving in epoch \\d+",
+                        "INFO r1-\\w+ of group shop-0: serving in epoch \\d+",
+                        "sold, 98 left",
+                        "INFO PostgreSQL in .* stopped in .*"),
+                messages(runTickets()));
+        assertLinesMatch(
+                List.of(
+                        "INFO PostgreSQL in .* started in .*",
+                        "INFO r1-\\w+ of group shop: serving in epoch \\d+",
+                        "INFO r1-\\w+ of group shop-0: serving in epoch \\d+",
+                        "sold, 96 left",
+                        "INFO PostgreSQL in .* stopped in .*"),
+                messages(runTickets()));
+    }
+
+    /** Without the times and the loggers, and without the true warnings of a busy machine. */
+    private static List<String> messages(List<String> lines) {
+        return lines.stream()
+                .filter(line -> !line.endsWith("this node is short of CPU time"))
+                .map(line -> line.replaceFirst("^\\S+ ([A-Z]+) +\\w+: ", "$1 "))
+                .toList();
     }
 
     private List<String> runTickets() throws IOException, InterruptedException {

@@ -291,7 +291,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         gateway = Optional.of(connected.gateway());
         claims = connected.claims();
         gateways.watch(connected.gateway());
-        getContext().getLog().info("using group {} at {}", group, connected.gateway());
+        getContext().getLog().debug("using group {} at {}", group, connected.gateway());
     }
 
     private void onResponse(ClientWire.Response response) {

@@ -8,11 +8,24 @@ import io.ringfence.protocol.internal.message.MessageLines;
 import io.ringfence.protocol.internal.replica.ReplicaDecision;
 import io.ringfence.protocol.internal.replica.ReplicaLines;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 
-/** Logs each message and decision of the rules at level DEBUG, one line each. */
+/** Logs what the rules do. At level DEBUG, each message and each decision is one line. */
 public final class RuleLog {
     private RuleLog() {}
+
+    /**
+     * Logs a routine step that helps to explain elections and catch-ups. The level is INFO, or
+     * DEBUG for the only voter of a group, which has neither.
+     */
+    public static void step(Logger logger, GroupContext shared, String format, Object... values) {
+        if (shared.members().voters().equals(Set.of(shared.replica()))) {
+            logger.debug(format, values);
+        } else {
+            logger.info(format, values);
+        }
+    }
 
     public static void decided(
             Logger logger, Object who, List<Message> messages, LeaderDecision decision) {

@@ -1,12 +1,15 @@
 package io.ringfence.internal.replica.core;
 
 import io.ringfence.internal.replica.context.GroupContext;
+import io.ringfence.internal.replica.context.RuleLog;
 import io.ringfence.internal.replica.metrics.ReplicaMetrics;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.replica.Action;
 import io.ringfence.protocol.internal.replica.Event;
 import io.ringfence.protocol.internal.replica.ReplicaLines;
 import io.ringfence.protocol.internal.replica.ReplicaState;
+import io.ringfence.protocol.internal.replica.VolatileState;
+import io.ringfence.protocol.internal.values.SnapshotId;
 import org.slf4j.Logger;
 
 /** Logs and counts what a replica's rules report to its operator. */
@@ -14,14 +17,28 @@ final class OperatorReports {
     /** A write to a healthy database takes milliseconds. */
     private static final long SLOW_WRITE_MILLIS = 1_000;
 
+    private final GroupContext shared;
     private final ReplicaId replica;
     private final ReplicaMetrics metrics;
     private final Logger log;
 
     OperatorReports(GroupContext shared, Logger log) {
+        this.shared = shared;
         this.replica = shared.replica();
         this.metrics = shared.metrics().replica();
         this.log = log;
+    }
+
+    /** A replica that starts empty has nothing to report. */
+    void recovered(ReplicaState state) {
+        if (state.founding().isEmpty()) return;
+        String found = ReplicaLines.replica(state, VolatileState.NONE);
+        RuleLog.step(log, shared, "group {}: recovered: {}", shared.group(), found);
+    }
+
+    void restored(SnapshotId snapshot) {
+        String format = "{} of group {}: restored the state from the snapshot at entry {}";
+        RuleLog.step(log, shared, format, replica, shared.group(), snapshot.at());
     }
 
     /** A torn write may have recorded a commit index that the log does not reach. */

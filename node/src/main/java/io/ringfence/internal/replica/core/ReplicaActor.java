@@ -62,7 +62,6 @@ import io.ringfence.protocol.internal.replica.Event;
 import io.ringfence.protocol.internal.replica.LostWrites;
 import io.ringfence.protocol.internal.replica.ReplicaClock;
 import io.ringfence.protocol.internal.replica.ReplicaDecision;
-import io.ringfence.protocol.internal.replica.ReplicaLines;
 import io.ringfence.protocol.internal.replica.ReplicaRules;
 import io.ringfence.protocol.internal.replica.ReplicaState;
 import io.ringfence.protocol.internal.replica.VolatileState;
@@ -463,8 +462,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         m.resume().run();
         heap.restored(state);
         publish(state);
-        context.getLog()
-                .info("{}: restored the state from snapshot {}", shared.replica(), m.snapshot());
+        reports.restored(m.snapshot());
     }
 
     private Effect<Event, ReplicaState> onUnrestored(ReplicaState state, RestoreFailed m) {
@@ -532,7 +530,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));
         if (state.snapshot().isEmpty()) heap.restored(state);
         publish(state);
-        context.getLog().info("recovered: {}", ReplicaLines.replica(state, volatileState));
+        reports.recovered(state);
         // Responses carry the incarnation, so the inbox stays closed until there is the right one.
         if (guard.loss(state, lastSequenceNumber(context)).isPresent()
                 || state.incarnation().isEmpty()) {

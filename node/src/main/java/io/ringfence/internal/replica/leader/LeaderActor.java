@@ -297,7 +297,10 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private void publish(ServingState serving) {
-        logger().info("{} of group {}: {}", state.id(), shared.group(), ServingText.of(serving));
+        if (ServingText.isNews(serving)) {
+            String text = ServingText.of(serving);
+            logger().info("{} of group {}: {}", state.id(), shared.group(), text);
+        }
         shared.published().fence(state.fence());
         if (serving instanceof ServingState.Serving s) {
             localReplica.tell(new ReplicaMessage.ReportResults(s.epoch(), getContext().getSelf()));
@@ -492,11 +495,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private void drain() {
-        logger().info(
-                        "{} of group {} stops{}",
-                        state.id(),
-                        shared.group(),
-                        successor.chosen().map(next -> ", and " + next + " takes over").orElse(""));
+        String then = successor.chosen().map(next -> ", and " + next + " takes over").orElse("");
+        RuleLog.step(logger(), shared, "{} of group {} stops{}", state.id(), shared.group(), then);
         drain.start(groupNodes);
         announce(state.serving());
         decide(List.of(new Local.EndLease(), new Local.Release()));

@@ -20,6 +20,7 @@ import akka.cluster.typed.Cluster;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.internal.replica.context.GroupContext;
+import io.ringfence.internal.replica.context.RuleLog;
 import io.ringfence.internal.replica.context.PublishedState;
 import io.ringfence.internal.replica.message.GroupActorMessage;
 import io.ringfence.internal.replica.message.LeaderManagerMessage;
@@ -293,7 +294,14 @@ public final class LeaderManagerActor extends AbstractBehavior<LeaderManagerMess
     }
 
     private Behavior<LeaderManagerMessage> onStays(NoSuccessorFound m) {
-        getContext().getLog().info("the leader stays at {}: {}", shared.replica(), m.reason());
+        String format = "the leader of group {} stays at {}: {}";
+        RuleLog.step(
+                getContext().getLog(),
+                shared,
+                format,
+                shared.group(),
+                shared.replica(),
+                m.reason());
         completeLeaveRequests();
         return this;
     }
