@@ -160,7 +160,7 @@ public final class Node {
     private static Behavior<ServingState> servingListener(GroupHandle<?, ?> handle) {
         return Behaviors.receiveMessage(
                 serving -> {
-                    LOG.info("{}", ServingText.of(serving));
+                    if (ServingText.isNews(serving)) LOG.info("{}", ServingText.of(serving));
                     if (serving instanceof ServingState.Serving) handle.cluster();
                     return Behaviors.same();
                 });

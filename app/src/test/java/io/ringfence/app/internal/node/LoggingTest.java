@@ -6,10 +6,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.joran.spi.JoranException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
@@ -40,6 +42,25 @@ class LoggingTest {
         }
         assertThat(answer).hasToString("before\n");
         assertThat(errors).hasToString("after\n");
+    }
+
+    @Test
+    void akkaIsSilentAboutEachAttemptToJoinButNotAboutAFailure() throws JoranException {
+        LoggerContext context = new LoggerContext();
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        configurator.doConfigure(Logging.class.getResource("/io/ringfence/app/logback.xml"));
+        Logger cluster = context.getLogger("akka.cluster.Cluster");
+        PrintStream out = System.out;
+        System.setOut(new PrintStream(answer, true));
+        try {
+            cluster.warn("{}", "Couldn't join seed nodes after [2] attempts, will try again.");
+            cluster.warn("{}", "Couldn't join seed nodes because of incompatible configuration");
+        } finally {
+            System.setOut(out);
+        }
+        assertThat(answer.toString()).hasLineCount(1).contains("incompatible");
     }
 
     @Test
