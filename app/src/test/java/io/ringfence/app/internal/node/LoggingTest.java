@@ -1,5 +1,6 @@
 package io.ringfence.app.internal.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -60,7 +61,7 @@ class LoggingTest {
         } finally {
             System.setOut(out);
         }
-        assertThat(answer.toString()).hasLineCount(1).contains("incompatible");
+        assertThat(answer.toString(UTF_8)).hasLineCount(1).contains("incompatible");
     }
 
     @Test

@@ -135,7 +135,7 @@ class SlowCallFilterTest {
     private static void until(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             assertThat(Thread.interrupted()).as("the time is up").isFalse();
-            Thread.yield();
+            Thread.onSpinWait();
         }
     }
 }
