@@ -13,6 +13,7 @@ import io.ringfence.entity.Entity;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.outbox.Published;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.table.StateTable;
 import java.io.IOException;
@@ -22,12 +23,16 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 
-/** A node of the service. A client posts a command to the name of its class, as in /Order.Pay. */
+/**
+ * A node of the service. A client posts a command to the name of its class, as in /Order.Pay, and
+ * may add the header Idempotency-Key.
+ */
 public final class Main {
     private static final Duration WITHIN = Duration.ofSeconds(3);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -59,6 +64,7 @@ public final class Main {
                         .withTable(shop, orders)
                         .withOutbox(shop, payments(pool))
                         .withOutbox(shop, parcels(pool))
+                        .withOutbox(shop, ledger(pool))
                         .start();
         var address = new InetSocketAddress("127.0.0.1", Integer.parseInt(arguments[2]));
         HttpServer server = HttpServer.create(address, 0);
@@ -94,6 +100,33 @@ public final class Main {
                 });
     }
 
+    /** A read model with a row for each event of an order. */
+    private static EntityOutbox<Order.Event> ledger(DataSource pool) {
+        return EntityOutbox.jdbcBatches("ledger", Order.Event.class, pool, Main::record)
+                .fromOldest();
+    }
+
+    private static void record(Connection sql, List<Published<Order.Event>> batch)
+            throws SQLException {
+        try (PreparedStatement insert =
+                sql.prepareStatement("INSERT INTO ledger VALUES (?, ?, ?, ?)")) {
+            for (Published<Order.Event> next : batch) {
+                insert.setString(1, next.entityKey());
+                insert.setLong(2, next.sequence());
+                insert.setLong(3, next.time().toEpochMilli());
+                insert.setString(4, nameOf(next.event()));
+                insert.addBatch();
+            }
+            insert.executeBatch();
+        }
+    }
+
+    private static String nameOf(Order.Event event) {
+        if (event instanceof Order.Changed e) return e.status().name();
+        if (event instanceof Order.Noted e) return "Noted" + e.texts().hashCode();
+        return event.getClass().getSimpleName();
+    }
+
     private static void update(Connection sql, String text, Object... values) throws SQLException {
         try (PreparedStatement statement = sql.prepareStatement(text)) {
             for (int i = 0; i < values.length; i++) statement.setObject(i + 1, values[i]);
@@ -110,8 +143,11 @@ public final class Main {
         } catch (ClassNotFoundException | JacksonException e) {
             return new Response(501, "rejected", "this release does not know it: " + e);
         }
-        Outcome<?> outcome = submit(host, command);
-        if (outcome instanceof Outcome.Done) return new Response(200, "done", "");
+        Outcome<?> outcome =
+                submit(host, command, exchange.getRequestHeaders().getFirst("Idempotency-Key"));
+        if (outcome instanceof Outcome.Done) {
+            return new Response(200, "done", String.valueOf(outcome.orElseThrow()));
+        }
         if (!(outcome instanceof Outcome.Rejected<?> rejected)) {
             return new Response(504, "unknown", outcome.toString());
         }
@@ -126,12 +162,15 @@ public final class Main {
     }
 
     @SuppressWarnings("unchecked") // a command is a member of its kind
-    private static Outcome<Object> submit(ReplicaHost<?, ?> host, Object command) {
+    private static Outcome<Object> submit(ReplicaHost<?, ?> host, Object command, String key) {
         Class<?> kind = command.getClass().getEnclosingClass();
-        return host.entities((Class<Entity<Object, Object, Object, Object>>) kind)
-                .submit(command, Map.of("client", "soak"), WITHIN)
-                .toCompletableFuture()
-                .join();
+        var entities = host.entities((Class<Entity<Object, Object, Object, Object>>) kind);
+        Map<String, String> metadata = Map.of("client", "soak");
+        var outcome =
+                key == null
+                        ? entities.submit(command, metadata, WITHIN)
+                        : entities.submit(command, key, metadata, WITHIN);
+        return outcome.toCompletableFuture().join();
     }
 
     private static void respond(HttpExchange exchange, Response response) throws IOException {

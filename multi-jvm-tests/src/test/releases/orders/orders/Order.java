@@ -3,13 +3,15 @@ package orders;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.entity.Entity;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * Expires unless it is paid, and is shipped by an outbox. It ignores a repeated command of a
- * client, and counts the commands of customers and of the outbox.
+ * client, except a note, and counts the commands of customers and of the outbox.
  */
-public final class Order implements Entity<Order.State, Order.Command, Order.Event, Void> {
+public final class Order implements Entity<Order.State, Order.Command, Order.Event, Integer> {
     public enum Status {
         NONE,
         OPEN,
@@ -20,7 +22,8 @@ public final class Order implements Entity<Order.State, Order.Command, Order.Eve
 
     public record Progress(Status status, long deadline, int confirmations, int shipments) {}
 
-    public record State(String customer, String address, long cents, Progress progress) {}
+    public record State(
+            String customer, String address, long cents, Progress progress, Notes notes) {}
 
     public sealed interface Command {
         String id();
@@ -39,6 +42,8 @@ public final class Order implements Entity<Order.State, Order.Command, Order.Eve
 
     public record Ship(String id) implements Command {}
 
+    public record Note(String id, List<String> texts, int kept) implements Command {}
+
     public sealed interface Event {}
 
     public record Placed(String customer, String address, long cents, long deadline)
@@ -49,6 +54,8 @@ public final class Order implements Entity<Order.State, Order.Command, Order.Eve
     public record Changed(Status status, long deadline) implements Event {}
 
     public record Counted(int confirmations, int shipments) implements Event {}
+
+    public record Noted(List<String> texts, int kept) implements Event {}
 
     @Override
     public String name() {
@@ -61,13 +68,23 @@ public final class Order implements Entity<Order.State, Order.Command, Order.Eve
     }
 
     @Override
-    public State empty() {
-        return new State("", "", 0, new Progress(Status.NONE, 0, 0, 0));
+    public Duration retention() {
+        return Duration.ofDays(1);
     }
 
     @Override
-    public Decision<Event, Void> decide(State state, Context context, Command command) {
+    public State empty() {
+        return new State("", "", 0, new Progress(Status.NONE, 0, 0, 0), null);
+    }
+
+    @Override
+    public Decision<Event, Integer> decide(State state, Context context, Command command) {
         Status status = state.progress().status();
+        if (command instanceof Note c) {
+            if (status != Status.OPEN && status != Status.PAID) return Decision.reply(0);
+            return Decision.persistThenReply(
+                    new Noted(c.texts(), c.kept()), (State after) -> after.notes().count());
+        }
         if (status == Status.NONE) {
             if (!(command instanceof Place c)) return Decision.reply(null);
             return send(new Customer.Charge(c.customer(), c.id(), c.cents()))
@@ -95,7 +112,7 @@ public final class Order implements Entity<Order.State, Order.Command, Order.Eve
 
     /** Each timer refunds, so one that fires twice shows in the customer's state. */
     @Override
-    public Decision<Event, Void> onTimer(State state, Context context, String id, String timer) {
+    public Decision<Event, Integer> onTimer(State state, Context context, String id, String timer) {
         var refund = new Customer.Refund(state.customer(), state.cents());
         if (timer.equals("removal")) return delete().send(refund).reply(null);
         return send(refund).persist(new Changed(Status.EXPIRED, 0), null);
@@ -105,9 +122,14 @@ public final class Order implements Entity<Order.State, Order.Command, Order.Eve
     public State apply(State s, Event event) {
         if (event instanceof Placed e) {
             Progress open = new Progress(Status.OPEN, e.deadline(), 0, 0);
-            return new State(e.customer(), e.address(), e.cents(), open);
+            return new State(e.customer(), e.address(), e.cents(), open, null);
         }
-        return new State(s.customer(), s.address(), s.cents(), apply(s.progress(), event));
+        if (event instanceof Noted e) {
+            Notes notes = Notes.add(s.notes(), e.texts(), e.kept());
+            return new State(s.customer(), s.address(), s.cents(), s.progress(), notes);
+        }
+        return new State(
+                s.customer(), s.address(), s.cents(), apply(s.progress(), event), s.notes());
     }
 
     private static Progress apply(Progress p, Event event) {

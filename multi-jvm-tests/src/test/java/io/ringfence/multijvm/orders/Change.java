@@ -9,7 +9,7 @@ import java.util.List;
 
 /** What a release changes in {@code src/test/releases/orders}. Any order of the changes works. */
 enum Change {
-    /** A customer gets a phone. */
+    /** A customer gets a phone, and a note gets an author, which its repeats lack. */
     FIELD,
 
     /** There are vouchers, and a table of them. */
@@ -25,9 +25,11 @@ enum Change {
             """
             public record Price(long euros, int cents) {}
 
-            public record State(String customer, String address, Price price, Progress progress) {
-                State(String customer, String address, long cents, Progress progress) {
-                    this(customer, address, new Price(cents / 100, (int) (cents % 100)), progress);
+            public record State(
+                    String customer, String address, Price price, Progress progress, Notes notes) {
+                State(String customer, String address, long cents, Progress progress, Notes notes) {
+                    this(customer, address, new Price(cents / 100, (int) (cents % 100)), progress,
+                            notes);
                 }
                 long cents() { return price.euros() * 100 + price.cents(); }
             }
@@ -35,8 +37,8 @@ enum Change {
             @Override
             public io.ringfence.entity.Migration<State> migration() {
                 return io.ringfence.entity.Migration.from(Flat.class).to(State.class,
-                        f -> new State(f.customer(), f.address(), f.cents(), f.progress()),
-                        s -> new Flat(s.customer(), s.address(), s.cents(), s.progress()));
+                    f -> new State(f.customer(), f.address(), f.cents(), f.progress(), f.notes()),
+                    s -> new Flat(s.customer(), s.address(), s.cents(), s.progress(), s.notes()));
             }
 
             public record Flat(\
@@ -58,7 +60,8 @@ enum Change {
         String vouchers = ".withTable(shop, StateTable.of(\"vouchers\", Voucher.class, pool))";
         return switch (this) {
             case FIELD ->
-                    sources.replace("Customer.java", "(String name", "(String phone, String name");
+                    sources.replace("Customer.java", "(String name", "(String phone, String name")
+                            .replace("Customer.java", " Note(", " Note(String author, ");
             case KIND ->
                     sources.with(VOUCHER, Files.readString(SOURCES.resolve(VOUCHER)))
                             .replace("Main.java", "new Order()", "new Order(), new Voucher()")

@@ -3,15 +3,24 @@ package io.ringfence.multijvm.orders;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A client's command. Repeating it changes nothing.
  *
  * @param type the name of its class in the service
+ * @param key the idempotency key of a note, which would otherwise be applied again
  */
-record Command(String type, ObjectNode fields) {
+record Command(String type, ObjectNode fields, Optional<String> key) {
     /** A timer that is due later than this does not fire during a test. */
     static final Duration DISTANT = Duration.ofDays(365);
+
+    Command(String type, ObjectNode fields) {
+        this(type, fields, Optional.empty());
+    }
 
     /** The id of an order or a voucher is that of its customer, a hyphen and a number. */
     static String customerOf(String id) {
@@ -46,6 +55,17 @@ record Command(String type, ObjectNode fields) {
         return new Command("Voucher.Grant", timed(id, dueIn).put("customer", customerOf(id)));
     }
 
+    /**
+     * @param id of a customer or an order
+     * @param kept how many of its latest texts the entity keeps
+     */
+    static Command note(String id, String key, List<String> texts, int kept) {
+        ObjectNode fields = of(id).put("kept", kept);
+        texts.forEach(fields.putArray("texts")::add);
+        String type = id.equals(customerOf(id)) ? "Customer.Note" : "Order.Note";
+        return new Command(type, fields, Optional.of(key));
+    }
+
     private static ObjectNode timed(String id, Duration dueIn) {
         return of(id).put("deadline", System.currentTimeMillis() + dueIn.toMillis());
     }
@@ -62,6 +82,17 @@ record Command(String type, ObjectNode fields) {
         return customerOf(id());
     }
 
+    /** As {@code KIND/KEY}. */
+    String entity() {
+        return type.substring(0, type.indexOf('.')).toLowerCase(Locale.ROOT) + "/" + id();
+    }
+
+    List<String> texts() {
+        List<String> texts = new ArrayList<>();
+        fields.get("texts").forEach(text -> texts.add(text.asText()));
+        return texts;
+    }
+
     long deadline() {
         return fields.get("deadline").asLong();
     }
@@ -73,5 +104,10 @@ record Command(String type, ObjectNode fields) {
     /** Whether only a later release knows all its names. */
     boolean hasLaterName() {
         return type.startsWith("Voucher") || fields.path("person").has("phone");
+    }
+
+    @Override
+    public String toString() {
+        return "%s %.200s%s".formatted(type, fields, key.map(k -> " with the key " + k).orElse(""));
     }
 }

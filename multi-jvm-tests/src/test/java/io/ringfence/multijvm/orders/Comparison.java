@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares each entity, timer and row with the model, while the clients are held. It leaves out
- * only what has to wait for another release.
+ * only what has to wait for another release, or for a consumer that is down.
  */
 final class Comparison {
     private static final int SHOWN = 20;
@@ -25,6 +25,7 @@ final class Comparison {
     private final OrdersCluster nodes;
     private final OrdersDatabase database;
     private final OrdersLoad load;
+    private final Ledger ledger;
 
     /** The outboxes and tables, by partition, whose position an operator has yet to accept. */
     private final Set<String> restored = new HashSet<>();
@@ -33,10 +34,11 @@ final class Comparison {
     private long compared;
     private long omitted;
 
-    Comparison(OrdersCluster nodes, OrdersDatabase database, OrdersLoad load) {
+    Comparison(OrdersCluster nodes, OrdersDatabase database, OrdersLoad load, Ledger ledger) {
         this.nodes = nodes;
         this.database = database;
         this.load = load;
+        this.ledger = ledger;
     }
 
     /** Lets each table and read model stop once. */
@@ -101,6 +103,7 @@ final class Comparison {
         }
         Set<Fact> all = new HashSet<>(expected.keySet());
         all.addAll(actual.keySet());
+        if (ledger.isDown()) all.removeIf(fact -> fact.place().equals(Fact.LEDGER));
         List<Fact> known = all.stream().filter(fact -> isKnown(fact, kinds)).toList();
         compared = known.size();
         omitted = all.size() - compared;
@@ -122,6 +125,10 @@ final class Comparison {
 
     @Override
     public String toString() {
-        return compared + " facts are equal, and " + omitted + " wait for a release";
+        return compared
+                + " facts are equal, and "
+                + omitted
+                + " wait for a release"
+                + (ledger.isDown() ? "; the consumer is down" : "");
     }
 }

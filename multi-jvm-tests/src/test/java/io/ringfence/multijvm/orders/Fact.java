@@ -1,6 +1,7 @@
 package io.ringfence.multijvm.orders;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -11,6 +12,12 @@ import java.util.TreeMap;
  * @param entity as {@code KIND/KEY}
  */
 record Fact(String place, String entity) {
+    /** The place of an order's events in the consumer's read model. */
+    static final String LEDGER = "ledger";
+
+    /** The event for a message to an order. */
+    static final String COUNTED = "Counted";
+
     static String kindOf(String entity) {
         return entity.substring(0, entity.indexOf('/'));
     }
@@ -21,6 +28,7 @@ record Fact(String place, String entity) {
 
     /** A state in a form that is equal for all releases. */
     static String text(JsonNode state) {
+        if (state.isArray()) return state.size() + " texts with the hash " + state.hashCode();
         if (!state.isObject()) return state.asText();
         Map<String, String> fields = new TreeMap<>();
         for (Map.Entry<String, JsonNode> field : state.properties()) {
@@ -35,6 +43,15 @@ record Fact(String place, String entity) {
         // After a rollback, a later state appears as stored, which is without its zeros.
         fields.values().removeIf("0"::equals);
         return fields.toString();
+    }
+
+    /**
+     * The names of an order's events. A message arrives at any time, and after a cancellation
+     * perhaps too late.
+     */
+    static String text(List<String> events) {
+        List<String> ordered = events.stream().filter(name -> !name.equals(COUNTED)).toList();
+        return ordered + (events.contains("CANCELLED") ? "" : " of " + events.size());
     }
 
     @Override

@@ -135,8 +135,12 @@ final class OrdersCluster extends SampleCluster implements AutoCloseable {
     }
 
     Answer<JsonNode> submit(String node, Command command) {
-        return control(cluster.node(node))
-                .raw("POST", "/" + command.type(), command.fields().toString().getBytes(UTF_8));
+        byte[] body = command.fields().toString().getBytes(UTF_8);
+        String[] headers =
+                command.key()
+                        .map(key -> new String[] {"Idempotency-Key", key})
+                        .orElse(new String[0]);
+        return control(cluster.node(node)).raw("POST", "/" + command.type(), body, headers);
     }
 
     /**

@@ -13,11 +13,13 @@ import java.util.Map;
 final class OrdersDatabase implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** A decision that changes nothing has no states. */
     private static final String HISTORY =
             """
             SELECT key, after FROM (
               SELECT DISTINCT ON (key) key, after FROM orders_history
-              WHERE key IS NOT NULL ORDER BY key, id DESC
+              WHERE key IS NOT NULL AND (gap OR before IS NOT NULL OR after IS NOT NULL)
+              ORDER BY key, id DESC
             ) latest WHERE after IS NOT NULL
             """;
 
@@ -25,6 +27,15 @@ final class OrdersDatabase implements AutoCloseable {
     private static final String PAYMENTS = "SELECT key, sum(cents) FROM payments GROUP BY key";
 
     private static final String PARCELS = "SELECT key, count(*) FROM parcels GROUP BY key";
+
+    /** A sequence number that is missing or repeated makes the value differ. */
+    private static final String LEDGER =
+            """
+            SELECT key || ' ' || string_agg(
+              CASE sequence WHEN n THEN name ELSE name || '@' || sequence END, ' ' ORDER BY n)
+            FROM (SELECT *, row_number() OVER (PARTITION BY key ORDER BY sequence) n FROM ledger) l
+            GROUP BY key
+            """;
 
     private final OwnDatabase server;
     private final Login admin;
@@ -38,6 +49,7 @@ final class OrdersDatabase implements AutoCloseable {
         login = new Login(url, admin.user(), admin.password());
         login.run(
                 "CREATE TABLE payments (key text, cents bigint)",
+                "CREATE TABLE ledger (key text, sequence bigint, millis bigint, name text)",
                 "CREATE TABLE parcels (key text, idempotency_key text PRIMARY KEY)");
     }
 
@@ -60,8 +72,15 @@ final class OrdersDatabase implements AutoCloseable {
         login.run("DELETE FROM payments" + lost, "DELETE FROM parcels" + lost);
     }
 
-    void eraseHistory(String key) {
-        login.run("DELETE FROM orders_history WHERE key = '" + key + "'");
+    /** The tables that contain the text, and {@code pg_stats} if its samples do. */
+    List<String> tablesWith(String text) {
+        String tables =
+                "SELECT tablename FROM pg_tables WHERE schemaname = 'public' UNION SELECT"
+                    + " 'pg_stats'";
+        String search = "SELECT 1 FROM %s t WHERE strpos(t::text, '%s') > 0 LIMIT 1";
+        return login.column(tables).stream()
+                .filter(table -> !login.column(search.formatted(table, text)).isEmpty())
+                .toList();
     }
 
     Map<Fact, String> facts(List<String> kinds) {
@@ -74,6 +93,11 @@ final class OrdersDatabase implements AutoCloseable {
         if (exists("orders_history")) read(HISTORY, "history", "order", facts);
         read(PAYMENTS, "payments", "order", facts);
         read(PARCELS, "parcels", "order", facts);
+        for (String row : login.column(LEDGER)) {
+            List<String> words = List.of(row.split(" ", -1));
+            Fact fact = new Fact(Fact.LEDGER, "order/" + words.get(0));
+            facts.put(fact, Fact.text(words.subList(1, words.size())));
+        }
         return facts;
     }
 

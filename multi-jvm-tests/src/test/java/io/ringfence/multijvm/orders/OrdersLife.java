@@ -1,32 +1,23 @@
 package io.ringfence.multijvm.orders;
 
-import static io.ringfence.Secret.SECRET;
-import static io.ringfence.Secret.filesWithSecret;
 import static io.ringfence.multijvm.orders.OrdersCluster.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.SampleCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Takes the service through its steps, as the manual tells an operator to, while clients write. */
 final class OrdersLife {
-    /** The customer who asks for an erasure. No client has this customer. */
-    private static final String PERSON = "c0";
-
-    private static final int IMPORTED = 3_000;
-
     /** No fault excuses these lines of a log. */
     private static final Pattern BUG =
             Pattern.compile("quarantin| differ|^java\\.(lang|util)\\.(?!Interrupted)\\w+Exception");
@@ -37,6 +28,8 @@ final class OrdersLife {
     private final OrdersCluster nodes;
     private final OrdersDatabase database;
     private final OrdersLoad load;
+    private final Ledger ledger;
+    private final OrdersData data;
     private final Comparison comparison;
     private final Random random;
     private Optional<Backup> backup = Optional.empty();
@@ -55,17 +48,17 @@ final class OrdersLife {
         this.database = database;
         this.load = load;
         this.random = random;
-        this.comparison = new Comparison(nodes, database, load);
+        this.ledger = new Ledger(nodes, database, load);
+        this.data = new OrdersData(nodes, database, load, ledger);
+        this.comparison = new Comparison(nodes, database, load, ledger);
     }
 
     void begin() {
         nodes.startAll(0);
-        load.complete(Command.register(PERSON, SECRET, false));
-        load.complete(Command.place(PERSON + "-1", SECRET, 100, Command.DISTANT));
-        load.complete(Command.place(PERSON + "-2", SECRET, 200, Command.DISTANT));
-        load.complete(Command.pay(PERSON + "-2"));
+        data.createPerson();
         load.start(random.nextLong());
         load.awaitMore();
+        load.held(this::compare);
     }
 
     /** Takes the step, compares the service with the model, and returns what has happened. */
@@ -83,17 +76,28 @@ final class OrdersLife {
                     case BACKUP -> backUp();
                     case RESTORE -> restore(backup.orElseThrow());
                     case REPARTITION -> repartition();
-                    case IMPORT -> importOrders();
-                    case ERASURE -> erase();
+                    case IMPORT -> data.importOrders(random);
+                    case CONSUMER_DOWN -> ledger.goDown();
+                    case REWIND -> ledger.rewind(random);
+                    case FLIPPED_BITS -> flipBits();
+                    case EXPORT -> data.export();
+                    case REIMPORT -> reimport();
+                    case ERASURE -> data.erase();
                 };
         load.awaitMore();
-        load.held(this::compare);
+        ledger.endStep();
+        load.held(
+                () -> {
+                    load.repeatKeys();
+                    compare();
+                });
         return detail + "; " + comparison;
     }
 
     /** Lets all that waits proceed, and makes the replicas compare their states. */
     String end() {
         rollOut(load.release());
+        ledger.comeUp();
         load.held(
                 () -> {
                     compare();
@@ -119,6 +123,11 @@ final class OrdersLife {
 
     private List<Integer> releases() {
         return NODES.stream().map(nodes::releaseOf).toList();
+    }
+
+    /** The release with which an operator finishes a rollout, or undoes a rollback. */
+    private int latest() {
+        return Math.max(active, Collections.max(releases()));
     }
 
     private void deployInTurn(int release) {
@@ -148,8 +157,12 @@ final class OrdersLife {
             load.held(() -> load.beginRollback(nodes.changeOf(active)));
         }
         nodes.deploy(node, active + 1);
-        nodes.post("/v1/leader/transfer", "{\"to\":\"" + node + "\"}");
+        lead(node);
         return node + " runs release " + (active + 1);
+    }
+
+    private void lead(String node) {
+        nodes.post("/v1/leader/transfer", "{\"to\":\"" + node + "\"}");
     }
 
     private String rollBack() {
@@ -230,6 +243,21 @@ final class OrdersLife {
         return "beyond the logs";
     }
 
+    /** One node stays intact. A damaged one leads, so that its segments are read. */
+    private String flipBits() throws IOException {
+        nodes.compact();
+        List<Node> damaged = new ArrayList<>(cluster.nodes());
+        Collections.shuffle(damaged, random);
+        damaged = damaged.subList(0, 1 + random.nextInt(2));
+        List<FlippedBits> damages = new ArrayList<>();
+        for (Node node : damaged) damages.add(new FlippedBits(node, new Random(random.nextLong())));
+        lead(damaged.get(0).replica());
+        for (FlippedBits damage : damages) {
+            cluster.await("the repair of " + damage, damage::isRepaired);
+        }
+        return damages.toString();
+    }
+
     /** The clients wait, but messages, events and timers are in flight. */
     private String backUp() {
         Path directory = cluster.directory().resolve("backup");
@@ -244,7 +272,7 @@ final class OrdersLife {
     }
 
     private String restore(Backup saved) {
-        int release = Math.max(active, Collections.max(releases()));
+        int release = latest();
         load.held(
                 () -> {
                     nodes.restore(saved.directory(), saved.partitions());
@@ -253,65 +281,33 @@ final class OrdersLife {
                     comparison.expectRestore();
                     nodes.startAll(release);
                     awaitActive(release);
+                    ledger.rebuild();
                 });
         return "under release " + release + ", N = " + saved.partitions();
     }
 
     private String repartition() {
-        rollOut(Math.max(active, Collections.max(releases())));
+        rollOut(latest());
         Path directory = cluster.directory().resolve("frozen");
         int before = nodes.partitions();
         int count = (before + random.nextInt(3)) % 4 + 1;
         load.awaitMore();
+        if (ledger.isDown()) {
+            String refused = cluster.directory().resolve("refused").toString();
+            NodeProcess freeze = nodes.launch("backup", "--freeze", "--drain-timeout=5s", refused);
+            assertThat(SampleCluster.failure(freeze)).contains(Ledger.NAME);
+            load.awaitMore();
+            ledger.comeUp();
+        }
         nodes.run("backup", "--freeze", directory.toString());
         nodes.restore(directory, count);
         nodes.startAll(active);
         return "N = " + before + " becomes " + count;
     }
 
-    /** Also replaces an order of {@link #PERSON}, which has a timer, unless it is erased. */
-    private String importOrders() throws IOException {
-        Map<String, ObjectNode> orders = new TreeMap<>();
-        for (int n = 0; n < IMPORTED; n++) {
-            String id = "old" + n / 10 + "-" + n;
-            orders.put(id, OrdersModel.order(id, "Lane " + n, random.nextInt(100_000), "EXPIRED"));
-        }
-        String open = PERSON + "-1";
-        load.model().state("order/" + open).ifPresent(o -> orders.put(open, o.put("cents", 150)));
-        nodes.avoid(NODES.get(random.nextInt(NODES.size())));
-        int release = nodes.releaseOf(nodes.gateway().replica());
-        List<String> lines = new ArrayList<>();
-        orders.forEach(
-                (id, order) -> {
-                    load.model().put("order/" + id, order);
-                    if (nodes.has(release, Change.MIGRATION)) {
-                        long cents = order.remove("cents").asLong();
-                        order.putObject("price")
-                                .put("euros", cents / 100)
-                                .put("cents", cents % 100);
-                    }
-                    lines.add("{\"key\":\"" + id + "\",\"state\":" + order + "}");
-                });
-        Path file = Files.write(cluster.directory().resolve("orders.jsonl"), lines);
-        String revision = nodes.has(release, Change.MIGRATION) ? "2" : "1";
-        nodes.run("import", "order", file.toString(), "--replace", "--revision", revision);
-        return orders.size() + " orders of release " + release;
-    }
-
-    private String erase() throws IOException {
-        for (Node node : cluster.nodes()) {
-            assertThat(filesWithSecret(node.dataDirectory())).isNotEmpty();
-        }
-        List<String> entities = load.model().erase(PERSON);
-        for (String entity : entities) {
-            String[] id = entity.split("/", -1);
-            nodes.run("entity", "delete", id[0], id[1]);
-        }
-        nodes.run("purge");
-        entities.forEach(entity -> database.eraseHistory(entity.split("/", -1)[1]));
-        for (Node node : cluster.nodes()) {
-            assertThat(filesWithSecret(node.dataDirectory())).as("files after a purge").isEmpty();
-        }
-        return entities.toString();
+    private String reimport() {
+        rollOut(latest());
+        assertThat(nodes.has(active, Change.MIGRATION)).isTrue();
+        return data.reimport(this::compare);
     }
 }

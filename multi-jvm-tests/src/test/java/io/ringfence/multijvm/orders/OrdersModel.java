@@ -1,6 +1,7 @@
 package io.ringfence.multijvm.orders;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
@@ -23,6 +24,12 @@ final class OrdersModel {
     /** The timers, and the rows that outboxes write. */
     private final Map<Fact, String> effects = new HashMap<>();
 
+    /** The names of the events that each order has had, also if it is deleted. */
+    private final Map<String, List<String>> events = new HashMap<>();
+
+    /** The first replies, by entity and idempotency key. */
+    private final Map<String, Map<String, Integer>> replies = new HashMap<>();
+
     /** At most one for each customer, who gets no further command until its outcome is known. */
     private final Map<String, Command> unknown = new TreeMap<>();
 
@@ -30,6 +37,8 @@ final class OrdersModel {
         OrdersModel copy = new OrdersModel();
         states.forEach((entity, state) -> copy.states.put(entity, state.deepCopy()));
         copy.effects.putAll(effects);
+        events.forEach((order, names) -> copy.events.put(order, new ArrayList<>(names)));
+        replies.forEach((entity, byKey) -> copy.replies.put(entity, new HashMap<>(byKey)));
         copy.unknown.putAll(unknown);
         return copy;
     }
@@ -46,8 +55,17 @@ final class OrdersModel {
         return unknown.containsKey(customer);
     }
 
-    synchronized void apply(Command c) {
+    synchronized boolean remembers(Command note) {
+        return replies.getOrDefault(note.entity(), Map.of()).containsKey(note.key().orElseThrow());
+    }
+
+    /** Returns the reply, which is null except for a note. */
+    synchronized Integer apply(Command c) {
         unknown.remove(c.customer());
+        if (c.key().isPresent()) {
+            return replies.computeIfAbsent(c.entity(), any -> new HashMap<>())
+                    .computeIfAbsent(c.key().get(), any -> note(c));
+        }
         String order = "order/" + c.id();
         switch (c.type()) {
             case "Customer.Register" ->
@@ -57,15 +75,35 @@ final class OrdersModel {
             case "Order.Extend" -> {
                 progress(order).put("deadline", c.deadline());
                 schedule(EXPIRY, order, c);
+                record(order, "OPEN");
             }
             case "Order.Pay" -> pay(order);
             case "Order.Cancel" -> {
                 effects.remove(new Fact(EXPIRY, order));
                 book(c, -states.remove(order).get("cents").asLong());
+                record(order, "CANCELLED");
             }
             case "Voucher.Grant" -> grant("voucher/" + c.id(), c);
             default -> throw new IllegalArgumentException(c.type());
         }
+        return null;
+    }
+
+    private int note(Command c) {
+        ObjectNode state = states.get(c.entity());
+        if (state == null) return 0;
+        int count = state.at("/notes/count").asInt() + 1;
+        JsonNode earlier = state.at("/notes/texts");
+        ArrayNode texts = state.putObject("notes").put("count", count).putArray("texts");
+        earlier.forEach(texts::add);
+        c.texts().forEach(texts::add);
+        while (texts.size() > c.fields().get("kept").asInt()) texts.remove(0);
+        if (c.type().startsWith("Order")) record(c.entity(), "Noted" + c.texts().hashCode());
+        return count;
+    }
+
+    private void record(String order, String... names) {
+        events.computeIfAbsent(order, any -> new ArrayList<>()).addAll(List.of(names));
     }
 
     private static ObjectNode customer() {
@@ -88,8 +126,10 @@ final class OrdersModel {
         String address = c.fields().get("address").asText();
         states.put(order, order(c.id(), address, cents, c.isDueSoon() ? "EXPIRED" : "OPEN"));
         book(c, cents);
+        record(order, "Placed", Fact.COUNTED);
         if (c.isDueSoon()) {
             book(c, -cents);
+            record(order, "EXPIRED");
         } else {
             progress(order).put("deadline", c.deadline());
             schedule(EXPIRY, order, c);
@@ -101,6 +141,7 @@ final class OrdersModel {
         effects.remove(new Fact(EXPIRY, order));
         effects.put(new Fact("payments", order), states.get(order).get("cents").asText());
         effects.put(new Fact("parcels", order), "1");
+        record(order, "Paid", Fact.COUNTED);
     }
 
     private void grant(String voucher, Command c) {
@@ -153,6 +194,8 @@ final class OrdersModel {
         for (String entity : entities) {
             states.remove(entity);
             effects.remove(new Fact(EXPIRY, entity));
+            events.remove(entity);
+            replies.remove(entity);
         }
         return entities;
     }
@@ -173,6 +216,7 @@ final class OrdersModel {
                     facts.put(new Fact("row", entity), text);
                     if (entity.startsWith("order/")) facts.put(new Fact("history", entity), text);
                 });
+        events.forEach((order, names) -> facts.put(new Fact(Fact.LEDGER, order), Fact.text(names)));
         return facts;
     }
 }

@@ -16,9 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A service of orders, with messages, timers, outboxes and tables, lives through the {@link Step}s
- * that a seed draws. After each, every entity, timer and row equals a model. A seed repeats the
- * steps, but not their timing.
+ * A service of orders, with messages, timers, outboxes, a consumer and tables, lives through the
+ * {@link Step}s that a seed draws. After each, every entity, timer and row equals a model. Its
+ * clients write large entities and repeat idempotency keys throughout. A seed repeats the steps,
+ * but not their timing.
  */
 @Tag("soak")
 @EnabledIf(
@@ -35,9 +36,9 @@ class OrdersSoakIT {
     void theServiceEqualsItsModelAfterEachStep(long seed) throws InterruptedException, IOException {
         // Consecutive seeds would start with similar numbers.
         Random random = new Random(new Random(seed).nextLong());
-        List<Step> steps = Step.draw(random);
         List<Change> changes = new ArrayList<>(List.of(Change.values()));
         Collections.shuffle(changes, random);
+        List<Step> steps = Step.draw(random, changes.indexOf(Change.MIGRATION) + 1);
         int partitions = 1 + random.nextInt(3);
         Report.line("seed %d: N = %d, releases %s, steps %s", seed, partitions, changes, steps);
         try (TestCluster cluster = TestCluster.prepare(OrdersCluster.plan("orders-" + seed));
