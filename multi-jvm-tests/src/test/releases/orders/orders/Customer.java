@@ -56,16 +56,16 @@ public final class Customer
     @Override
     public Decision<Event, Integer> decide(State state, Context context, Command command) {
         if (command instanceof Register c) {
-            return Decision.persist(new Registered(c.person()), null);
+            return Decision.persist(new Registered(c.person()), 0);
         }
         if (command instanceof Note c) {
             if (state.person() == null) return Decision.reply(0);
             return Decision.persistThenReply(
                     new Noted(c.texts(), c.kept()), (State after) -> after.notes().count());
         }
-        if (command instanceof Refund c) return Decision.persist(new Booked(-c.cents()), null);
+        if (command instanceof Refund c) return Decision.persist(new Booked(-c.cents()), 0);
         Charge c = (Charge) command;
-        return send(new Order.Confirm(c.order())).persist(new Booked(c.cents()), null);
+        return send(new Order.Confirm(c.order())).persist(new Booked(c.cents()), 0);
     }
 
     @Override

@@ -86,36 +86,36 @@ public final class Order implements Entity<Order.State, Order.Command, Order.Eve
                     new Noted(c.texts(), c.kept()), (State after) -> after.notes().count());
         }
         if (status == Status.NONE) {
-            if (!(command instanceof Place c)) return Decision.reply(null);
+            if (!(command instanceof Place c)) return Decision.reply(0);
             return send(new Customer.Charge(c.customer(), c.id(), c.cents()))
                     .schedule("expiry", Instant.ofEpochMilli(c.deadline()))
-                    .persist(new Placed(c.customer(), c.address(), c.cents(), c.deadline()), null);
+                    .persist(new Placed(c.customer(), c.address(), c.cents(), c.deadline()), 0);
         }
-        if (command instanceof Confirm) return Decision.persist(new Counted(1, 0), null);
-        if (command instanceof Ship) return Decision.persist(new Counted(0, 1), null);
-        if (status != Status.OPEN) return Decision.reply(null);
+        if (command instanceof Confirm) return Decision.persist(new Counted(1, 0), 0);
+        if (command instanceof Ship) return Decision.persist(new Counted(0, 1), 0);
+        if (status != Status.OPEN) return Decision.reply(0);
         if (command instanceof Extend c && c.deadline() > state.progress().deadline()) {
             return Decision.schedule("expiry", Instant.ofEpochMilli(c.deadline()))
-                    .persist(new Changed(Status.OPEN, c.deadline()), null);
+                    .persist(new Changed(Status.OPEN, c.deadline()), 0);
         }
         if (command instanceof Cancel) {
             return Decision.cancel("expiry")
                     .schedule("removal", context.time().plusSeconds(2))
-                    .persist(new Changed(Status.CANCELLED, 0), null);
+                    .persist(new Changed(Status.CANCELLED, 0), 0);
         }
-        if (!(command instanceof Pay)) return Decision.reply(null);
+        if (!(command instanceof Pay)) return Decision.reply(0);
         return Decision.cancel("expiry")
                 .publish("payments")
                 .publish("parcels")
-                .persist(new Paid(state.cents()), null);
+                .persist(new Paid(state.cents()), 0);
     }
 
     /** Each timer refunds, so one that fires twice shows in the customer's state. */
     @Override
     public Decision<Event, Integer> onTimer(State state, Context context, String id, String timer) {
         var refund = new Customer.Refund(state.customer(), state.cents());
-        if (timer.equals("removal")) return delete().send(refund).reply(null);
-        return send(refund).persist(new Changed(Status.EXPIRED, 0), null);
+        if (timer.equals("removal")) return delete().send(refund).reply(0);
+        return send(refund).persist(new Changed(Status.EXPIRED, 0), 0);
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.time.Instant;
 /**
  * The kind that a later release adds. It refunds its customer at once, and again when it is due.
  */
-public final class Voucher implements Entity<Voucher.State, Voucher.Grant, Voucher.Used, Void> {
+public final class Voucher implements Entity<Voucher.State, Voucher.Grant, Voucher.Used, Integer> {
     public record State(String customer, int uses) {}
 
     public record Grant(String id, String customer, long deadline) {}
@@ -31,17 +31,17 @@ public final class Voucher implements Entity<Voucher.State, Voucher.Grant, Vouch
     }
 
     @Override
-    public Decision<Used, Void> decide(State state, Context context, Grant c) {
-        if (state.uses() > 0) return Decision.reply(null);
+    public Decision<Used, Integer> decide(State state, Context context, Grant c) {
+        if (state.uses() > 0) return Decision.reply(0);
         return send(new Customer.Refund(c.customer(), 1))
                 .schedule("due", Instant.ofEpochMilli(c.deadline()))
-                .persist(new Used(c.customer()), null);
+                .persist(new Used(c.customer()), 0);
     }
 
     @Override
-    public Decision<Used, Void> onTimer(State state, Context context, String id, String timer) {
+    public Decision<Used, Integer> onTimer(State state, Context context, String id, String timer) {
         String customer = state.customer();
-        return send(new Customer.Refund(customer, 1)).persist(new Used(customer), null);
+        return send(new Customer.Refund(customer, 1)).persist(new Used(customer), 0);
     }
 
     @Override

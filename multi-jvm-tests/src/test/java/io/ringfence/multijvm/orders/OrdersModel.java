@@ -59,8 +59,8 @@ final class OrdersModel {
         return replies.getOrDefault(note.entity(), Map.of()).containsKey(note.key().orElseThrow());
     }
 
-    /** Returns the reply, which is null except for a note. */
-    synchronized Integer apply(Command c) {
+    /** Returns the reply, which is 0 except for a note. */
+    synchronized int apply(Command c) {
         unknown.remove(c.customer());
         if (c.key().isPresent()) {
             return replies.computeIfAbsent(c.entity(), any -> new HashMap<>())
@@ -86,7 +86,7 @@ final class OrdersModel {
             case "Voucher.Grant" -> grant("voucher/" + c.id(), c);
             default -> throw new IllegalArgumentException(c.type());
         }
-        return null;
+        return 0;
     }
 
     private int note(Command c) {
