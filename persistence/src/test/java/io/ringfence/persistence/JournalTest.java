@@ -60,6 +60,41 @@ class JournalTest {
                 .containsExactly("ringfence|g|r1 1", "ringfence|g|r1 2", "ringfence|g|r2 1");
     }
 
+    /** The first replay stalls after some events, and goes on once the second has started. */
+    @Test
+    void aReplayThatHasTimedOutDoesNotReachTheNextRecovery() throws Exception {
+        String texts = "<" + ".".repeat(200) + "|" + ".".repeat(50) + ">";
+        SharedServer.run(
+                database,
+                """
+                INSERT INTO event_journal (%s)
+                SELECT false, 'w', 0, '', 7000, 'T', substr('%s', n, 1)::bytea, 'ringfence|g|r1', n
+                FROM generate_series(1, %d) n
+                """
+                        .formatted(COLUMNS, texts, texts.length()));
+        CompletableFuture<Void> stalled = new CompletableFuture<>();
+        CompletableFuture<Void> restarted = new CompletableFuture<>();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        Note.Serializer.onRead =
+                text -> {
+                    if (text.equals("|") && stalled.complete(null)) restarted.join();
+                    if (text.equals("<") && stalled.isDone() && restarted.complete(null)) {
+                        ended.join();
+                    }
+                    if (text.equals(">")) ended.complete(null);
+                };
+        Config impatient =
+                ConfigFactory.parseString("ringfence.journal.recovery-event-timeout = 1 s");
+        try (NoteSystem system =
+                new NoteSystem(database, impatient.withFallback(Timeouts.GENEROUS))) {
+            NoteSystem.Replica replica = system.start(R1);
+            assertThat(replica.recovery()).contains("timed out");
+            assertThat(replica.tell("")).isEqualTo(texts);
+        } finally {
+            Note.Serializer.onRead = text -> {};
+        }
+    }
+
     @Test
     void aSnapshotCoversTheDeletedEvents() throws Exception {
         try (NoteSystem first = new NoteSystem(database)) {

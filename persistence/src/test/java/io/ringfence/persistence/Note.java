@@ -17,6 +17,7 @@ import io.ringfence.persistence.internal.journal.Retention;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
 
 /** A minimal event-sourced actor whose state is the concatenation of the latest texts. */
 final class Note extends EventSourcedBehavior<Note.Tell, Note.Told, Note.Told> {
@@ -113,6 +114,9 @@ final class Note extends EventSourcedBehavior<Note.Tell, Note.Told, Note.Told> {
 
     /** UTF-8. */
     static final class Serializer extends SerializerWithStringManifest {
+        /** Gets each text that is read, and may hold the replay up. */
+        static volatile Consumer<String> onRead = text -> {};
+
         @Override
         public int identifier() {
             return 7000;
@@ -130,7 +134,9 @@ final class Note extends EventSourcedBehavior<Note.Tell, Note.Told, Note.Told> {
 
         @Override
         public Object fromBinary(byte[] bytes, String manifest) {
-            return new Told(new String(bytes, StandardCharsets.UTF_8));
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            onRead.accept(text);
+            return new Told(text);
         }
     }
 }

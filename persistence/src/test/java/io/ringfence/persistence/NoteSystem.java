@@ -10,6 +10,7 @@ import akka.persistence.JournalProtocol;
 import akka.persistence.Persistence;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.persistence.internal.journal.Replays;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -62,11 +63,12 @@ final class NoteSystem implements AutoCloseable {
                 system.systemActorOf(
                         Behaviors.setup(
                                 context ->
-                                        new Note(
-                                                context,
-                                                Journal.persistenceId(GROUP, replica),
-                                                pluginId,
-                                                recoveries)),
+                                        Replays.onlyLatest(
+                                                new Note(
+                                                        context,
+                                                        Journal.persistenceId(GROUP, replica),
+                                                        pluginId,
+                                                        recoveries))),
                         replica.name(),
                         Props.empty());
         return new Replica(actor, recoveries);

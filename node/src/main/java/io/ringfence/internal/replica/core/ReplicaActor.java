@@ -51,6 +51,7 @@ import io.ringfence.internal.replica.message.RouterMessage;
 import io.ringfence.internal.replica.metrics.ReplicaMetrics;
 import io.ringfence.internal.replica.state.SnapshotSegments;
 import io.ringfence.persistence.internal.journal.Compression;
+import io.ringfence.persistence.internal.journal.Replays;
 import io.ringfence.persistence.internal.journal.Retention;
 import io.ringfence.persistence.internal.timeline.JournalGuard;
 import io.ringfence.protocol.EntryId;
@@ -124,7 +125,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 (context, timers) -> {
                     ReplicaActor replica =
                             new ReplicaActor(context, timers, shared, machine, storage, siblings);
-                    return Behaviors.intercept(() -> replica.inbox, replica);
+                    return Behaviors.intercept(() -> replica.inbox, Replays.onlyLatest(replica));
                 });
     }
 

@@ -2,6 +2,7 @@ package io.ringfence.persistence.internal.journal;
 
 import akka.dispatch.Futures;
 import akka.persistence.AtomicWrite;
+import akka.persistence.JournalProtocol.ReplayMessages;
 import akka.persistence.JournalProtocol.WriteMessages;
 import akka.persistence.PersistentEnvelope;
 import akka.persistence.PersistentRepr;
@@ -96,7 +97,11 @@ public final class ReplicaJournal extends JdbcAsyncWriteJournal {
         }
         // Reads and deletions must see all earlier writes.
         flush();
-        super.aroundReceive(receive, message);
+        super.aroundReceive(
+                receive,
+                message instanceof ReplayMessages replay
+                        ? Replays.relayed(replay, context())
+                        : message);
     }
 
     /** Runs on a thread and a connection of the plugin, so that writes continue meanwhile. */
