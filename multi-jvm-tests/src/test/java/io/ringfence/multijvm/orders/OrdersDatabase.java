@@ -76,7 +76,7 @@ final class OrdersDatabase implements AutoCloseable {
     List<String> tablesWith(String text) {
         String tables =
                 "SELECT tablename FROM pg_tables WHERE schemaname = 'public' UNION SELECT"
-                    + " 'pg_stats'";
+                        + " 'pg_stats'";
         String search = "SELECT 1 FROM %s t WHERE strpos(t::text, '%s') > 0 LIMIT 1";
         return login.column(tables).stream()
                 .filter(table -> !login.column(search.formatted(table, text)).isEmpty())
