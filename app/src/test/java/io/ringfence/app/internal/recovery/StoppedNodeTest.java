@@ -3,6 +3,8 @@ package io.ringfence.app.internal.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.GroupBackup;
 import io.ringfence.ReplicaHost;
@@ -12,6 +14,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.app.command.CommandProcess;
 import io.ringfence.app.command.Terminal;
 import io.ringfence.app.internal.support.Exit;
+import io.ringfence.internal.replica.core.StoredState;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterCommand.Add;
@@ -209,6 +212,30 @@ class StoppedNodeTest {
         assertThat(terminal.run(named, recover)).as(terminal.err()).isZero();
         try (var counter = start(directory)) {
             assertThat(count(counter, 1)).isEqualTo(4);
+        }
+    }
+
+    /** No machine meets these timeouts, as a starved one does not meet the defaults. */
+    @Test
+    @Tag("release")
+    void theTimeoutsOfARunningReplicaDoNotFailAReadOfItsJournal() throws Exception {
+        Config hasty =
+                ConfigFactory.parseString(
+                        """
+                        ringfence.journal { circuit-breaker.call-timeout = 1 ms }
+                        ringfence.journal { recovery-event-timeout = 1 ms }
+                        ringfence.snapshot-store.circuit-breaker.call-timeout = 1 ms
+                        """);
+        ReplicaId r1 = ReplicaId.of("r1");
+        try (var opened = DataDirectory.open(copy(), "counter", r1)) {
+            EmbeddedPostgres server = EmbeddedPostgres.start(opened);
+            try {
+                Config settings = ConfigFactory.load(hasty);
+                assertThat(StoredState.read("counter", r1, settings, server.database()).founding())
+                        .isPresent();
+            } finally {
+                server.stop();
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.Journal;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.message.Local;
@@ -39,6 +40,15 @@ import java.util.function.Function;
 public final class StoppedReplica implements AutoCloseable {
     private static final String SYSTEM = "ringfence-stopped";
 
+    /**
+     * A running replica starts again after a timeout, but a command or the start of a node fails.
+     * On a starved machine, the first query alone can exceed a running replica's timeouts. The
+     * pool's timeouts still end the wait for a database that hangs.
+     */
+    private static final Config LONG_TIMEOUTS =
+            ConfigFactory.parseString(
+                    "circuit-breaker.call-timeout = 2 minutes, recovery-event-timeout = 2 minutes");
+
     private final ActorSystem<Tell> system;
     private final ReplicaRules rules;
     private CompletableFuture<ReplicaState> latest;
@@ -62,8 +72,13 @@ public final class StoppedReplica implements AutoCloseable {
     public static StoppedReplica open(Config config, String group, ReplicaId replica) {
         CompletableFuture<ReplicaState> recovered = new CompletableFuture<>();
         String journal = Journal.pluginIn(config, group, replica).orElseThrow();
+        Config settings =
+                LONG_TIMEOUTS
+                        .atPath(journal)
+                        .withFallback(LONG_TIMEOUTS.atPath(Journal.SNAPSHOT_PLUGIN_ID))
+                        .withFallback(config);
         ActorSystem<Tell> system =
-                ActorSystem.create(new Shell(group, replica, journal, recovered), SYSTEM, config);
+                ActorSystem.create(new Shell(group, replica, journal, recovered), SYSTEM, settings);
         StoppedReplica opened =
                 new StoppedReplica(system, Roster.of(group, replica.name()), recovered);
         opened.failOnTermination(recovered);
