@@ -42,6 +42,11 @@ public record BackupSet(Path directory, String group, List<String> digests) {
         return directory.resolve(partitionName + ".backup");
     }
 
+    /** Such as "1 partition" or "4 partitions". */
+    public static String partitions(int count) {
+        return count + (count == 1 ? " partition" : " partitions");
+    }
+
     public Path file(int partition) {
         return file(directory, Partition.name(group, partition));
     }

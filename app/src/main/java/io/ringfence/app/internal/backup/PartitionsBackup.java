@@ -115,8 +115,12 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
                         .put("bytes", bytes);
         return command.printResult(
                 json,
-                "saved %d partitions of the group %s, %,d bytes, to %s"
-                                .formatted(saved.size(), set.group(), bytes, directory)
+                "saved %s of the group %s, %,d bytes, to %s"
+                                .formatted(
+                                        BackupSet.partitions(saved.size()),
+                                        set.group(),
+                                        bytes,
+                                        directory)
                         + (freeze.isPresent() ? System.lineSeparator() + STAYS_FROZEN : ""));
     }
 

@@ -114,7 +114,11 @@ record PartitionsRestore(
         complete.write(dataDirectory, table.group());
         console.out()
                 .printf(
-                        "%s has %d of the %d partitions of the group %s, from the backup %s.%n",
-                        table.replica(), own.size(), count, table.group(), set.id());
+                        "%s has %d of the %s of the group %s, from the backup %s.%n",
+                        table.replica(),
+                        own.size(),
+                        BackupSet.partitions(count),
+                        table.group(),
+                        set.id());
     }
 }

@@ -444,9 +444,9 @@ public final class RecoveryCommands {
                 restore.into(node, dataDirectory);
             }
             return ("Restore that backup on each of %s, and any other group of these nodes into the"
-                        + " same directories. Then start the nodes with %d partitions. They copy"
-                        + " the other replicas from one another.")
-                    .formatted(String.join(", ", nodes), count);
+                            + " same directories. Then start the nodes with %s. They copy"
+                            + " the other replicas from one another.")
+                    .formatted(String.join(", ", nodes), BackupSet.partitions(count));
         }
 
         private List<String> nodes() {
