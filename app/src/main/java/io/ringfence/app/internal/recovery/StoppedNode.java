@@ -69,6 +69,20 @@ public final class StoppedNode implements AutoCloseable {
     /** The nonce of a quarantine that is only shown, so that findings stay comparable. */
     private static final String UNWRITTEN = "unwritten";
 
+    /**
+     * A node tries again after its short timeouts, but a command would fail, as on a busy machine.
+     */
+    private static final Config PATIENT =
+            ConfigFactory.parseString(
+                    """
+                    akka-persistence-jdbc.shared-databases.ringfence.db.connectionTimeout = 20000
+                    ringfence {
+                      chunk-store.connection-timeout = 20 s
+                      journal { circuit-breaker.call-timeout = 60 s, recovery-event-timeout = 60 s }
+                      snapshot-store.circuit-breaker.call-timeout = 60 s
+                    }
+                    """);
+
     private final Hold hold;
     private final Database database;
     private final GroupReplica id;
@@ -223,7 +237,7 @@ public final class StoppedNode implements AutoCloseable {
                                 "akka.actor.provider", "local",
                                 "akka.coordinated-shutdown.run-by-jvm-shutdown-hook", "off"),
                         "a replica alone");
-        return RingfenceConfig.load(overrides.withFallback(file));
+        return RingfenceConfig.load(overrides.withFallback(file).withFallback(PATIENT));
     }
 
     private static List<String> persistenceIds(Database database) {

@@ -187,6 +187,19 @@ class StoppedNodeTest {
         assertThat(owners(directory).values()).allMatch(has -> has.contains("uid=" + SERVICE));
     }
 
+    /** A node would try again after a second without a connection. */
+    @Test
+    void aCommandWaitsForASlowConnection() throws Exception {
+        Path directory = copy();
+        Files.writeString(
+                directory.resolve("postgres/postgresql.auto.conf"), "post_auth_delay = 1\n");
+        String[] recover = {
+            "recover-group", "--group=counter", "--replica=r1", "--data-dir=" + directory
+        };
+        terminal.run(Map.of(), recover);
+        assertThat(terminal.out()).as(terminal.err()).contains("Nothing is changed yet");
+    }
+
     @Test
     void anApplicationsGroupIsRestored() throws Exception {
         Path directory = temporary.resolve("new");
