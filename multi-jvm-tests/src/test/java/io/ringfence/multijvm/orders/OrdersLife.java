@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
 
 /** Takes the service through its steps, as the manual tells an operator to, while clients write. */
 final class OrdersLife {
-    /** No fault excuses these lines of a log. */
+    /** No fault excuses these lines of a log. Akka's quarantine of a UID is not a replica's. */
     private static final Pattern BUG =
-            Pattern.compile("quarantin| differ|^java\\.(lang|util)\\.(?!Interrupted)\\w+Exception");
+            Pattern.compile(
+                    "(?<!UID is now )quarantin|"
+                        + " differ|^java\\.(lang|util)\\.(?!Interrupted)\\w+Exception");
 
     private record Backup(Path directory, int partitions, OrdersModel model) {}
 
