@@ -90,7 +90,8 @@ class TableReleasesTest {
                 """
                 ALTER TABLE customers DROP IF EXISTS revision;
                 ALTER TABLE customers_history
-                  DROP IF EXISTS before_revision, DROP IF EXISTS after_revision;
+                  DROP IF EXISTS before_revision, DROP IF EXISTS after_revision,
+                  DROP IF EXISTS reply, DROP IF EXISTS sent;
                 UPDATE ringfence_table_position SET position = position - 'code'
                 """);
         assertThat(timeline("ann")).hasSize(1);

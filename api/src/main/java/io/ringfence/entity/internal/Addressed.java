@@ -19,6 +19,11 @@ public record Addressed(String id, byte[] command) {
         return Optional.of(new Addressed(Frames.text(parts.get(1)), parts.get(2)));
     }
 
+    /** The JSON of the user's command. */
+    public String json() {
+        return EntityCodec.valueOf(command);
+    }
+
     public byte[] bytes() {
         return Frames.join(MESSAGE, Frames.bytes(id), command);
     }

@@ -173,6 +173,24 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         return reply(bytes);
     }
 
+    /** See {@link EntityReply.Reply#within}. */
+    static byte[] replyWithin(byte[] bytes, int bytesMax) {
+        if (bytes.length > 0 && bytes[0] == STATE.length) {
+            List<byte[]> parts = Frames.split(bytes, 2);
+            boolean unchanged = parts.size() == 4 && Arrays.equals(parts.get(0), STATE);
+            return unchanged ? replyWithin(parts.get(3), bytesMax) : Frames.NONE;
+        }
+        if (bytes.length == 0 || bytes[0] != '{') return Frames.NONE;
+        Field field = field(bytes);
+        if (field.json().length <= bytesMax) return bytes;
+        return object(field.name(), Frames.bytes("\"… " + field.json().length + " bytes\""));
+    }
+
+    /** The user's JSON in an encoded command or reply. */
+    static String valueOf(byte[] object) {
+        return Frames.text(field(object).json());
+    }
+
     @SuppressWarnings("EnumOrdinal") // the enum says that its order is encoded
     private static byte[] encodeRepaired(EntityReply.Repaired repaired) {
         return repaired == EntityReply.Repaired.UNCHANGED

@@ -23,6 +23,19 @@ public sealed interface EntityReply {
             this.json = json;
         }
 
+        /**
+         * The encoded reply of a decision within any encoded reply, or no bytes. A value above that
+         * size is replaced by a text that gives its size.
+         */
+        public static byte[] within(byte[] encoded, int bytesMax) {
+            return EntityCodec.replyWithin(encoded, bytesMax);
+        }
+
+        /** The JSON of the value in such a reply. */
+        public static String json(byte[] encoded) {
+            return EntityCodec.valueOf(encoded);
+        }
+
         public String kind() {
             return kind;
         }

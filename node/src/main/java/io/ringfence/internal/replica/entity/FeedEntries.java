@@ -21,8 +21,8 @@ import java.util.Optional;
 
 /**
  * The records that the entries of entities add to the feed (ADR 0092). The body of a record is an
- * {@link EntityEvent} without its state. In a history it is the entry, without its reply, its
- * session and most of its effects. Replicas compare the results, so they are part of the data
+ * {@link EntityEvent} without its state. In a history it is the entry, without its session, and
+ * with only its {@link KeptOutcome}. Replicas compare the results, so they are part of the data
  * format.
  */
 public final class FeedEntries {
@@ -44,7 +44,10 @@ public final class FeedEntries {
                     .map(
                             id ->
                                     new FeedRules.Source(
-                                            EntityIds.kind(id), 0, 0, decisionBytes(content)));
+                                            EntityIds.kind(id),
+                                            0,
+                                            0,
+                                            decisionBytes(content, false)));
         }
         EntityEvent first = events.get(0);
         int eventBytes = 0;
@@ -61,15 +64,15 @@ public final class FeedEntries {
                         EntityIds.kind(first.id()),
                         first.hasEvent() ? events.size() : 0,
                         eventBytes,
-                        first.isUpkeep(content) ? 0 : decisionBytes(content)));
+                        first.isUpkeep(content) ? 0 : decisionBytes(content, first.hasEvent())));
     }
 
-    private static int decisionBytes(Content.Decided content) {
+    private static int decisionBytes(Content.Decided content, boolean hasEvents) {
         int bytes =
                 DECISION_BYTES
                         + content.commandType().length()
                         + content.metadata().sizeBytes() / 2
-                        + content.refusal().map(String::length).orElse(0);
+                        + KeptOutcome.of(content, hasEvents).sizeBytes();
         for (int i = 0; i < content.events().size(); i++) bytes += content.events().get(i).size();
         return bytes;
     }
@@ -118,13 +121,19 @@ public final class FeedEntries {
                         .fired()
                         .map(timer -> EntryEffects.NONE.firing(timer, entry.stampMillis()))
                         .orElse(EntryEffects.NONE);
+        boolean hasEvents =
+                !content.events().isEmpty()
+                        && EntityEvent.CODEC
+                                .decode(content.events().get(0).toByteArray())
+                                .hasEvent();
+        KeptOutcome outcome = KeptOutcome.of(content, hasEvents);
         Content kept =
                 new Content.Decided(
                         content.events(),
-                        Payload.EMPTY,
-                        content.refusal(),
+                        outcome.reply(),
+                        outcome.rejection(),
                         Optional.empty(),
-                        fired,
+                        fired.sending(outcome.sent()),
                         content.metadata(),
                         content.commandType());
         Payload body =

@@ -57,6 +57,14 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
             ORDER BY id DESC
             """;
 
+    /** The columns that the history of an earlier build lacks. */
+    private static final String ADDED =
+            "before_revision, after_revision, reply::text, left(sent::text, %s) AS sent";
+
+    private static final String NOT_ADDED =
+            "NULL::integer AS before_revision, NULL::integer AS after_revision,"
+                    + " NULL AS reply, NULL AS sent";
+
     /**
      * The state that a decision has left as it was: that after the last earlier change, that before
      * the next one, or that of the table.
@@ -96,12 +104,12 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
             throws SQLException {
         // Read first, so that the rows have at least that entry.
         Optional<EntryId> at = TablePositions.reached(sql, table, id);
-        String revisions =
-                HistoryRows.hasRevisions(sql, table)
-                        ? "before_revision, after_revision"
-                        : "NULL::integer AS before_revision, NULL::integer AS after_revision";
+        String added =
+                HistoryRows.hasAllColumns(sql, table)
+                        ? ADDED.formatted(VALUE_CHARS_MAX + 1)
+                        : NOT_ADDED;
         String query =
-                SELECT.formatted(table.decisions(), VALUE_CHARS_MAX + 1, FETCHED_ROWS, revisions);
+                SELECT.formatted(table.decisions(), VALUE_CHARS_MAX + 1, FETCHED_ROWS, added);
         String key = SqlText.key(EntityIds.key(id));
         String[] partitions = partitions(id);
         Sql.Row<Row> reader = found -> new Row(found.getLong("id"), json(found));
@@ -171,6 +179,9 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
         if (!metadata.equals("{}")) json.set("metadata", value(metadata));
         for (String column : List.of("events", "before", "after")) {
             json.set(column, value(row.getString(column)));
+        }
+        for (String column : List.of("reply", "sent")) {
+            if (row.getString(column) != null) json.set(column, value(row.getString(column)));
         }
         for (String state : List.of("before", "after")) {
             Integer revision = row.getObject(state + "_revision", Integer.class);

@@ -1,7 +1,10 @@
 package io.ringfence.internal.replica.table;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.ringfence.entity.internal.Addressed;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.fence.internal.Sql;
@@ -40,13 +43,15 @@ final class HistoryRows {
               id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, key text COLLATE "C",
               entry text NOT NULL, time timestamptz NOT NULL, command text, timer text,
               metadata jsonb NOT NULL, events jsonb, rejection text, before jsonb, after jsonb,
-              gap boolean NOT NULL, before_revision integer, after_revision integer)
+              gap boolean NOT NULL, before_revision integer, after_revision integer,
+              reply jsonb, sent jsonb)
             """;
 
-    private static final String ADD_REVISIONS =
+    private static final String ADD_COLUMNS =
             """
             ALTER TABLE %s ADD IF NOT EXISTS before_revision integer,
-              ADD IF NOT EXISTS after_revision integer
+              ADD IF NOT EXISTS after_revision integer, ADD IF NOT EXISTS reply jsonb,
+              ADD IF NOT EXISTS sent jsonb
             """;
 
     /** A decision that wrote the state that the entity had keeps no copy of it either. */
@@ -54,13 +59,14 @@ final class HistoryRows {
             """
             INSERT INTO %s
               (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
-               before_revision, after_revision%s) OVERRIDING SYSTEM VALUE
+               before_revision, after_revision, reply, sent%s) OVERRIDING SYSTEM VALUE
             SELECT key, entry, time::timestamptz, command, timer, metadata::jsonb, events::jsonb,
               rejection, CASE WHEN same THEN NULL ELSE b END, CASE WHEN same THEN NULL ELSE a END,
-              gap::boolean, before_revision::integer, after_revision::integer%s
+              gap::boolean, before_revision::integer, after_revision::integer, reply::jsonb,
+              sent::jsonb%s
             FROM unnest(%s) WITH ORDINALITY AS n
                 (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
-                 before_revision, after_revision%2$s, i),
+                 before_revision, after_revision, reply, sent%2$s, i),
               LATERAL (SELECT before::jsonb, after::jsonb OFFSET 0) AS parsed (b, a),
               LATERAL (SELECT CASE WHEN b = a AND before_revision = after_revision
                 AND NOT gap::boolean THEN b::text = a::text END) AS compared (same)
@@ -93,6 +99,7 @@ final class HistoryRows {
                 SELECT id, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) - bytes AS earlier FROM (
                   SELECT id, time, coalesce(pg_column_size(before), 0)
                     + coalesce(pg_column_size(after), 0) + coalesce(pg_column_size(events), 0)
+                    + coalesce(pg_column_size(sent), 0)
                   FROM %1$s %2$s LIMIT %3$s) AS first (id, time, bytes) %4$s) AS sums
               WHERE earlier < %5$s))
             """;
@@ -131,12 +138,13 @@ final class HistoryRows {
     }
 
     /** False for a history that an earlier build has created, until a leader adds the columns. */
-    static boolean hasRevisions(Connection sql, TableDefinition<?> table) throws SQLException {
-        return Sql.hasColumn(sql, table.decisions(), "after_revision");
+    static boolean hasAllColumns(Connection sql, TableDefinition<?> table) throws SQLException {
+        return Sql.hasColumn(sql, table.decisions(), "after_revision")
+                && Sql.hasColumn(sql, table.decisions(), "sent");
     }
 
-    void addRevisions(Connection sql) throws SQLException {
-        if (!hasRevisions(sql, table)) Sql.update(sql, ADD_REVISIONS.formatted(table.decisions()));
+    void addColumns(Connection sql) throws SQLException {
+        if (!hasAllColumns(sql, table)) Sql.update(sql, ADD_COLUMNS.formatted(table.decisions()));
     }
 
     /**
@@ -210,13 +218,26 @@ final class HistoryRows {
             decision.timer().map(SqlText::text).orElse(null),
             SqlText.json(metadata.toString()),
             decision.events().map(this::events).orElse(null),
-            decision.rejection().map(SqlText::text).orElse(null),
+            decision.outcome().rejection().map(SqlText::text).orElse(null),
             before.json(),
             after.json(),
             String.valueOf(gap),
             before.revision(),
-            after.revision()
+            after.revision(),
+            decision.outcome().replyJson().map(SqlText::json).orElse(null),
+            sent(decision.outcome().messages())
         };
+    }
+
+    private static String sent(List<Addressed> messages) {
+        if (messages.isEmpty()) return null;
+        ArrayNode json = JsonNodeFactory.instance.arrayNode();
+        for (Addressed each : messages) {
+            json.addObject()
+                    .put("entity", each.id())
+                    .putRawValue("command", new RawValue(each.json()));
+        }
+        return SqlText.json(json.toString());
     }
 
     private String events(List<byte[]> stored) {
@@ -266,7 +287,9 @@ final class HistoryRows {
             after.json(),
             "true",
             before.revision(),
-            after.revision()
+            after.revision(),
+            null,
+            null
         };
     }
 

@@ -7,6 +7,7 @@ import io.ringfence.internal.replica.entity.StoredEntity;
 import io.ringfence.internal.replica.entity.store.Splice;
 import io.ringfence.internal.replica.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.internal.replica.entity.KeptOutcome;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.internal.effects.Envelope;
 import io.ringfence.protocol.internal.log.Content;
@@ -33,7 +34,7 @@ record LoggedDecision(
         Optional<String> timer,
         Map<String, String> metadata,
         Optional<List<byte[]>> events,
-        Optional<String> rejection,
+        KeptOutcome outcome,
         Optional<Supplier<byte[]>> state) {
     /** Finds the state after a splice. */
     interface Splices {
@@ -102,7 +103,7 @@ record LoggedDecision(
                 decided.effects().fired().map(EntityIds::nameOf),
                 decided.metadata().values(),
                 unlogged ? Optional.empty() : Optional.of(events),
-                decided.refusal(),
+                KeptOutcome.of(decided, !events.isEmpty()),
                 state);
     }
 }

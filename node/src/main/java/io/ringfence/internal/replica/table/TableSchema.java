@@ -51,7 +51,7 @@ record TableSchema(TableDefinition<?> table, HistoryRows history) {
             String existing = revision.map(String::valueOf).orElse("NULL");
             Sql.update(sql, ADD_REVISION.formatted(table.states(), existing));
         }
-        if (hasHistory()) history.addRevisions(sql);
+        if (hasHistory()) history.addColumns(sql);
         return lacks;
     }
 
