@@ -158,6 +158,8 @@ class StatusPageTest {
                         "attempt 9 failed: <b>refused</b>",
                         "mails 1 300 B 3/20 5.0 s 0",
                         "the leader's node has no handler, so the events wait");
+        assertThat(browser.texts("#lags li"))
+                .containsExactly("The outbox history is 1,200 events behind, by 90 s");
         paint("effects");
     }
 
@@ -555,6 +557,7 @@ class StatusPageTest {
         assertThat(browser.texts("#banner").get(0))
                 .matches("This node does not answer\\. What is shown is [\\d.]+ m?s old\\.");
         assertThat(browser.eval("document.getElementById('main').className")).isEqualTo("stale");
+        assertThat(browser.eval("document.title")).startsWith("No status for ");
         paint("no-answer");
     }
 

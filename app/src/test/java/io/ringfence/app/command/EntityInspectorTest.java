@@ -470,6 +470,14 @@ class EntityInspectorTest {
     }
 
     @Test
+    void aTimelineHasTheReplyOfADeclinedCommand() {
+        submit(new Order.Move("declined", Order.Status.FILLED));
+        submit(new Order.Place("declined", "s", 1));
+
+        await(() -> assertThat(paged(history("declined"), "reply")).containsExactly("FILLED", ""));
+    }
+
+    @Test
     void aPageOfLargeStatesIsBounded() {
         model.execute(
                 """
@@ -586,11 +594,11 @@ class EntityInspectorTest {
             browser.await("document.querySelector('#entity-kind option')");
             browser.eval("document.querySelector('#entity-key').value = " + JSON.valueToTree(ODD));
             browser.eval("document.querySelector('#find-entity button').click()");
-            browser.await("document.querySelector('#entity-views button')");
+            browser.await("document.querySelector('#entity-views a')");
             assertThat(browser.eval("document.querySelector('#inspected').innerText"))
                     .contains("0 recent entries", "the entries since");
 
-            browser.eval("document.querySelector('[data-route=history]').click()");
+            browser.eval("document.querySelector('#entity-views a + a').click()");
             browser.await("document.querySelector('#items [data-label=After]')");
             assertThat(browser.eval("document.querySelector('#inspector').innerText"))
                     .contains("order/" + ODD, "Place", "PLACED", "ann", "90 days");
@@ -613,14 +621,14 @@ class EntityInspectorTest {
             browser.await("document.querySelector('#entity-kind option')");
             browser.eval("document.querySelector('#entity-key').value = 'a/b ~'");
             browser.eval("document.querySelector('#list-keys').click()");
-            browser.await("document.querySelectorAll('#items .link').length === 2");
+            browser.await("document.querySelectorAll('#items a').length === 2");
 
-            browser.eval("document.querySelector('#items .link').click()");
-            browser.await("document.querySelector('#items .message .link')");
+            browser.eval("document.querySelector('#items a').click()");
+            browser.await("document.querySelector('#items .message a')");
             assertThat(browser.eval("document.querySelector('#entity').innerText"))
                     .contains("order/" + ODD, "PLACED", "expiry");
 
-            browser.eval("document.querySelector('#items .message .link').click()");
+            browser.eval("document.querySelector('#items .message a').click()");
             browser.await("document.querySelector('#entity .bad')");
             assertThat(browser.eval("document.querySelector('#entity').innerText"))
                     .contains("stock/" + ODD + " does not exist", "a negative number", "Retry");

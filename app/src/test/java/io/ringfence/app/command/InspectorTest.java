@@ -273,7 +273,7 @@ class InspectorTest {
         assumeThat(program).as("this test needs Chromium").isPresent();
         try (Chromium browser = Chromium.start(program.orElseThrow())) {
             browser.open("http://127.0.0.1:" + http.port() + "/");
-            browser.await("document.querySelector('#views button')");
+            browser.await("document.querySelector('#views a')");
 
             browser.eval("document.querySelector('#search-text').value = '<img src=x'");
             browser.eval("document.querySelector('#search').requestSubmit()");

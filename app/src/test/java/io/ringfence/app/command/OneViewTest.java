@@ -340,7 +340,7 @@ class OneViewTest {
 
     private static void click(Chromium browser, String label) {
         String button =
-                "[...document.querySelectorAll('button')].find(b => b.innerText == '"
+                "[...document.querySelectorAll('button, a')].find(b => b.innerText == '"
                         + label
                         + "')";
         browser.await(button);

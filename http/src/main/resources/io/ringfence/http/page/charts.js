@@ -1,4 +1,4 @@
-import { byId, el } from "./dom.js";
+import { el, fill } from "./dom.js";
 
 const POINTS = 120;
 const WINDOW = 10;
@@ -70,6 +70,7 @@ const CHARTS = [
     ["p50", ms("query", 0.5)], ["p99", ms("query", 0.99)]] },
 ];
 
+let notedAt = null;
 const samples = [];
 const points = CHARTS.map(chart => chart.lines.map(() => []));
 
@@ -78,10 +79,12 @@ export function note(sample) {
   const last = samples[samples.length - 1];
   if (sample) samples.push(sample);
   if (samples.length > WINDOW) samples.shift();
+  // Each point is one second, also if the page has asked less often.
+  const steps = Math.max(1, Math.min(POINTS, Math.round((Date.now() - (notedAt ?? Date.now())) / 1000)));
+  notedAt = Date.now();
   CHARTS.forEach((chart, i) => chart.lines.forEach(([, value], j) => {
     const now = sample && last ? value(last, sample, samples[0]) : null;
-    points[i][j].push(now);
-    if (points[i][j].length > POINTS) points[i][j].shift();
+    points[i][j] = [...points[i][j], ...Array(steps).fill(now)].slice(-POINTS);
   }));
   // A process that began anew counts from 0.
   if (!sample) samples.length = 0;
@@ -134,5 +137,5 @@ function drawn(chart, lines) {
 }
 
 export function showCharts() {
-  byId("charts").replaceChildren(...CHARTS.map((chart, i) => drawn(chart, points[i])));
+  fill("charts", ...CHARTS.map((chart, i) => drawn(chart, points[i])));
 }

@@ -1,4 +1,4 @@
-import { byId, el, setText, show, span } from "./dom.js";
+import { el, fill, setText, show, span } from "./dom.js";
 
 const utc = millis => new Date(millis).toISOString().slice(0, 19).replace("T", " ") + " UTC";
 
@@ -13,6 +13,6 @@ export function showClocks(clock) {
   setText("differences", "Clocks, compared with the agreed time: "
     + Object.entries(clock.differenceMillis)
       .map(([replica, millis]) => replica + " " + signed(millis)).join(", ") + ".");
-  byId("clock-warnings").replaceChildren(...clock.warnings.map(text =>
+  fill("clock-warnings", ...clock.warnings.map(text =>
     el("p", { class: "warn" }, "Warning: " + text + ".")));
 }

@@ -1,3 +1,5 @@
+import { keepingFocus, patch } from "./patch.js";
+
 /** An element with attributes and children; text is text, never markup. */
 export function el(tag, attributes = {}, ...children) {
   const element = document.createElement(tag);
@@ -8,41 +10,42 @@ export function el(tag, attributes = {}, ...children) {
   return element;
 }
 
+/** The second click of a double click is ignored, because it may land on another button. */
 export function button(label, action, attributes = {}) {
   const element = el("button", { type: "button", ...attributes }, label);
-  element.addEventListener("click", action);
+  element.onclick = event => { if (event.detail < 2) action(); };
   return element;
 }
 
 export const byId = id => document.getElementById(id);
 
-export function setText(id, text) {
-  const element = byId(id);
-  // What is read aloud is read again only when it changes.
-  if (element.textContent !== text) element.textContent = text;
-}
+export const fill = (id, ...children) => patch(byId(id), children);
 
-export const show = (id, shown) => { byId(id).hidden = !shown; };
+export const setText = (id, text) => fill(id, text);
+
+export const show = (id, shown) => keepingFocus(byId(id), () => { byId(id).hidden = !shown; });
 
 /**
  * Fills a table, whose rows are laid out as cards on a narrow screen; to a reader they stay rows.
- * Groups are { title, rows }, and rows { replica, away, notes, cells }.
+ * Groups are { title, rows }, and rows { replica, away, notes, cells }. A row that others may come to
+ * precede has a key.
  */
 export function table(id, columns, groups) {
   const line = (attributes, ...cells) => el("tr", { role: "row", ...attributes }, ...cells);
   const whole = (tag, role, child) => el(tag, { colspan: columns.length, role }, child);
   const head = el("thead", { role: "rowgroup" }, line({}, ...columns.map(name =>
     el("th", { scope: "col", role: "columnheader" }, name))));
-  byId(id).replaceChildren(head, ...groups.map(group => el("tbody", { role: "rowgroup" },
+  fill(id, head, ...groups.map(group => el("tbody", { role: "rowgroup" },
     group.title ? line({ class: "title" }, whole("th", "cell", group.title)) : null,
-    ...group.rows.flatMap(({ replica, away, notes, cells }) => {
+    ...group.rows.flatMap(({ replica, key = replica, away, notes, cells }) => {
       cells.forEach((cell, i) => {
         cell.setAttribute("role", i === 0 ? "rowheader" : "cell");
         cell.dataset.label = columns[i];
       });
       const kind = [away ? "away" : "", notes.length ? "noted" : ""].join(" ").trim();
-      return [line({ class: kind || null, "data-replica": replica }, ...cells),
-        ...notes.map(note => line({ class: "note" }, whole("td", "cell", note)))];
+      return [line({ class: kind || null, "data-replica": replica, "data-key": key }, ...cells),
+        ...notes.map((note, i) =>
+          line({ class: "note", "data-key": key && key + " " + i }, whole("td", "cell", note)))];
     }))));
 }
 

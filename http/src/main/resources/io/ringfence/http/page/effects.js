@@ -7,13 +7,16 @@ const COLUMNS = ["Outbox", "Events", "Size", "Next event", "Waiting for", "Dead 
 /** Timers that are due fire within this time, unless something is wrong. */
 const LATE_MILLIS = 1000;
 
+/** Events, rows and messages are normally delivered within this time. */
+export const LAG_MILLIS = 10_000;
+
 /** Of one outbox. Its partitions mostly have the same problem, at different events. */
 const PROBLEMS_MAX = 3;
 
 function row(outbox) {
   const { name, oldest, oldestPosition, problem } = outbox;
   const position = oldestPosition == null ? "" : "." + oldestPosition;
-  return { replica: null, away: false, notes: problem ? [el("span", { class: "bad" }, problem)] : [],
+  return { key: name, notes: problem ? [el("span", { class: "bad" }, problem)] : [],
     cells: [
       el("th", { scope: "row" }, name), el("td", {}, count(outbox.events)),
       el("td", {}, bytes(outbox.bytes)),
@@ -41,7 +44,7 @@ function problemNotes(all) {
 function showTables(tables, outboxes) {
   show("tables", tables.length > 0);
   table("tables", ["Table", "State"], [{ rows: tables.map(({ name, summary }) => ({
-    replica: null, away: false, notes: problemNotes(outboxes.filter(o => o.table?.name === name)),
+    key: name, notes: problemNotes(outboxes.filter(o => o.table?.name === name)),
     cells: [el("th", { scope: "row" }, name), el("td", {}, summary)] })) }]);
 }
 
@@ -53,7 +56,7 @@ function showKept(outboxes) {
   show("kept", names.length > 0);
   table("kept", ["Retention", "Kept events", "Size", "Oldest"], [{ rows: names.map(name => {
     const all = outboxes.filter(o => o.name === name);
-    return { replica: null, away: false, notes: problemNotes(all), cells: [
+    return { key: name, notes: problemNotes(all), cells: [
       el("th", { scope: "row" }, name), el("td", {}, count(total(all, "events"))),
       el("td", {}, bytes(total(all, "bytes"))), el("td", {}, oldestAge(all))] };
   }) }]);
@@ -64,7 +67,7 @@ function sumRow([name, all]) {
   const sum = field => total(all, field);
   const dead = sentences(all, o => o.deadLetters && many(o.deadLetters, ...LETTERS));
   const stopped = all.filter(o => o.stopped).length;
-  return { replica: null, away: false,
+  return { key: name,
     notes: [...problemNotes(all),
       ...(dead.length ? [el("span", { class: "warn" }, dead.join(" "))] : [])],
     cells: [
@@ -81,28 +84,48 @@ function showTimers(timers, rest) {
   setText("timers", many(timers.count, "timer is", "timers are") + " scheduled" + late + "." + rest);
 }
 
+/** Pairs of a name and the outboxes that have it in the partitions, in the order of the names. */
+function byName(outboxes) {
+  const found = new Map();
+  for (const each of outboxes.filter(o => !o.table && !isKept(o))) {
+    const name = isMessages(each) ? "messages between partitions" : each.name;
+    found.set(name, [...found.get(name) ?? [], each]);
+  }
+  return [...found].sort(([a], [b]) => a.localeCompare(b));
+}
+
 /** The sums over the partitions that answer. */
 export function showAllEffects({ timers, outboxes, tables = [], unanswered }) {
   show("effects", true);
   showTimers(timers, unanswered.length
     ? " These figures lack " + unanswered.map(p => p.name).join(", ") + "." : "");
-  const byName = new Map();
-  for (const each of outboxes.filter(o => !o.table && !isKept(o))) {
-    const name = isMessages(each) ? "messages between partitions" : each.name;
-    byName.set(name, [...byName.get(name) ?? [], each]);
-  }
-  show("outboxes", byName.size > 0);
-  table("outboxes", COLUMNS.with(3, "Stopped"),
-    [{ rows: [...byName].sort(([a], [b]) => a.localeCompare(b)).map(sumRow) }]);
+  const rows = byName(outboxes).map(sumRow);
+  show("outboxes", rows.length > 0);
+  table("outboxes", COLUMNS.with(3, "Stopped"), [{ rows }]);
   showKept(outboxes);
   showTables(tables, outboxes);
   showRepairs(outboxes);
 }
 
 /** Only the leader's node delivers, so only its status has the failures. */
+const leaderOf = replicas => replicas.filter(r => r.reachable && r.role === "leader")
+  .sort((a, b) => b.term - a.term)[0];
+
+/** The tables and the outboxes that are behind by more than a moment: [{ name, text }]. */
+export function lags(status, replicas) {
+  const outboxes = (status.partitioned ? status : leaderOf(replicas))?.outboxes ?? [];
+  const tables = status.partitioned ? status.tables ?? [] : outboxes.flatMap(o => o.table ?? []);
+  return [
+    ...tables.filter(t => t.lagEntries > 0 && t.lagMillis >= LAG_MILLIS).map(t => ({ name: t.name,
+      text: "The table " + t.name + " is " + many(t.lagEntries, "entry", "entries") + " behind, by "
+        + span(t.lagMillis) })),
+    ...byName(outboxes).filter(([, all]) => all.some(o => o.events > 0 && o.ageMillis >= LAG_MILLIS))
+      .map(([name, all]) => ({ name, text: (isMessages(all[0]) ? "The " + name + " are " : "The outbox " + name + " is ")
+        + many(total(all, "events"), "event", "events") + " behind, by " + oldestAge(all) }))];
+}
+
 export function showEffects(replicas) {
-  const leader = replicas.filter(r => r.reachable && r.role === "leader")
-    .sort((a, b) => b.term - a.term)[0];
+  const leader = leaderOf(replicas);
   show("effects", Boolean(leader?.timers));
   if (!leader?.timers) return;
   const { timers, outboxes } = leader;

@@ -1,4 +1,4 @@
-import { byId, count, el, moment, part, seconds, setText, show, span } from "./dom.js";
+import { byId, count, el, fill, moment, part, seconds, setText, show, span } from "./dom.js";
 
 const PHASES =
   ["WAITING", "PROBING", "CAMPAIGNING", "FOUNDING", "RECOVERING", "FENCING", "SERVING"];
@@ -26,7 +26,7 @@ export function showLeader(replicas) {
   setText("leader", leading
     ? "The leader is on " + leading.replica + ", in epoch " + count(leading.term) + "."
     : "No node that answers has a leader.");
-  byId("phases").replaceChildren(...PHASES.map(name => el("li", {
+  fill("phases", ...PHASES.map(name => el("li", {
     "data-phase": name, "aria-current": name === leading?.phase ? "step" : null },
     name.toLowerCase())));
 }
@@ -53,12 +53,12 @@ export function showHistory(history, readAt) {
   const whole = Math.max(1, readAt - from);
   const end = i => (i + 1 < changes.length ? changes[i + 1].since : readAt);
   const within = (h, i) => Math.max(0, end(i) - Math.max(h.since, from));
-  byId("strip").replaceChildren(...changes.map((h, i) => part(h.state, within(h, i) / whole)));
+  fill("strip", ...changes.map((h, i) => part(h.state, within(h, i) / whole)));
   const served = changes.reduce((sum, h, i) =>
     h.state === "serving" ? sum + within(h, i) : sum, 0);
   byId("strip").setAttribute("aria-label",
     "Serving for " + span(served) + " of the last " + span(whole));
-  byId("history").tBodies[0].replaceChildren(...changes
+  fill("history-rows", ...changes
     .map((h, i) => el("tr", {},
       el("td", { class: "nowrap" }, moment(h.since)),
       el("td", { class: h.state === "serving" ? "good" : "bad" }, describe(h)),
@@ -102,11 +102,11 @@ export function showFailover(next, bound, what = "") {
   // The first phase is the moment from which all is counted.
   const steps = ends.slice(1).map(([phase, end], i) =>
     ({ phase, end, took: end - ends[i][1], kind: "step-" + (i % 8) }));
-  byId("timeline").replaceChildren(...steps.map(s =>
+  fill("timeline", ...steps.map(s =>
     part(s.kind, whole > 0 ? s.took / whole : 0)));
   byId("timeline").setAttribute("aria-label",
     steps.map(s => s.phase + " " + span(s.took)).join(", "));
-  byId("failover-phases").tBodies[0].replaceChildren(...steps.map(s => el("tr", {},
+  fill("failover-rows", ...steps.map(s => el("tr", {},
     el("th", { scope: "row" }, el("span", { class: "key " + s.kind }), s.phase,
       el("small", {}, STEPS[s.phase] ?? "")),
     el("td", { class: "number" }, span(s.took)), el("td", { class: "number" }, span(s.end)))));

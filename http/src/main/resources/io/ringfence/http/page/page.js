@@ -1,16 +1,22 @@
-import { byId, el, many, setText, span } from "./dom.js";
+import { address, onNavigation, restorePosition } from "./address.js";
+import { byId, many, setText, show as showElement, span } from "./dom.js";
+import { showHead, showTab } from "./head.js";
 import { lastFailover, showFailover, showFailovers, showHistory, showLeader } from "./leader.js";
 import { showNodes, showReplicas } from "./replicas.js";
 import { showClocks } from "./clocks.js";
 import { showReleases } from "./releases.js";
 import { showDetails } from "./details.js";
 import { showAllEffects, showEffects } from "./effects.js";
-import { showInspector } from "./inspector.js";
-import { arrangeForPartitions, findKeys, showPartitions } from "./partitions.js";
+import { openView, showInspector } from "./inspector.js";
+import { arrangeForPartitions, findKey, showPartitions } from "./partitions.js";
 import { gauge, note, parse, showCharts } from "./charts.js";
+import { isShown } from "./patch.js";
+import { send, whyNot } from "./requests.js";
 import * as token from "./token.js";
 
 const EVERY_MILLIS = 1000;
+/** Often enough for the title of a tab in the background. */
+const HIDDEN_EVERY_MILLIS = 10_000;
 const PATIENCE_MILLIS = 4000;
 const OLD_MILLIS = 3000;
 
@@ -23,9 +29,7 @@ let knownAt = 0;
 let trouble = null;
 
 async function read(path) {
-  const answer = await fetch(path, {
-    cache: "no-store", headers: token.headers(), signal: AbortSignal.timeout(PATIENCE_MILLIS) });
-  if (answer.status === 401) throw new token.NotLetIn("it asks for another token");
+  const answer = await send(path, "GET", PATIENCE_MILLIS);
   if (path.startsWith("v1/")) token.letIn();
   if (answer.ok) return answer;
   const problem = await answer.json().catch(() => ({}));
@@ -54,83 +58,31 @@ function sampleOf(cluster, status, metrics) {
     metrics: metrics.filter(m => names.has(m.labels.group)) };
 }
 
-function reasonOf(failure) {
-  const lost = failure instanceof TypeError || failure.name === "TimeoutError";
-  return lost ? "This node does not answer." : "This node says: " + failure.message + ".";
-}
+/** A request may still be in flight, so without a failure the status is old only after its timeout. */
+const isOld = () => Date.now() - knownAt > (trouble === null ? EVERY_MILLIS + PATIENCE_MILLIS : OLD_MILLIS);
 
 function showBanner(sinceMillis) {
-  const banner = byId("banner");
-  const stale = trouble !== null && (known === null || sinceMillis > OLD_MILLIS);
-  byId("main").classList.toggle("stale", stale);
-  banner.hidden = !stale;
+  const stale = trouble !== null && isOld();
+  byId("main").classList.toggle("stale", known !== null && isOld());
+  showElement("banner", stale);
   if (!stale) return;
   setText("banner", trouble + (known === null
     ? " It has not answered since this page was opened."
     : " What is shown is " + span(sinceMillis) + " old."));
 }
 
-/** A node may name any address: only one of a page becomes a link. */
-function link(r, self) {
-  if (r.replica === self) return el("b", { "aria-current": "page" }, r.replica);
-  const page = r.process?.page ?? "";
-  return /^https?:\/\//.test(page) ? el("a", { href: page }, r.replica) : el("span", {}, r.replica);
-}
-
-/** Only a node with several groups names them. */
-function showGroups(names, shown) {
-  byId("groups").hidden = names.length < 2;
-  byId("groups").replaceChildren("Groups: ", ...names.map(name => name === shown
-    ? el("b", { "aria-current": "page" }, name)
-    : el("a", { href: ROOT + "groups/" + name + "/" }, name)));
-}
-
-/** The problems of a group with partitions have a section of their own. */
-function headline({ summary, problems = [] }) {
-  if (!problems.length) return summary;
-  return summary.replace(problems.join(". "), many(problems.length, "problem", "problems"));
-}
-
-/** The summary of a group without partitions names all problems but the nodes that are down. */
-function showProblems({ health, replicas }) {
-  const problems = health.problems ?? replicas.filter(r => !r.reachable).map(r => "The node "
-    + r.replica + " is down or unreachable: restart it, or see ringfence member replace");
-  byId("problems").hidden = problems.length === 0;
-  // The list is replaced only when it changes, so that a command in it can be selected.
-  if (byId("problem-list").textContent !== problems.join("")) {
-    byId("problem-list").replaceChildren(...problems.map(text => el("li", {}, text)));
-  }
-}
-
-function showHead({ cluster, status }, sinceMillis) {
-  const { replicas, health } = cluster;
-  const old = sinceMillis > OLD_MILLIS;
-  document.title = headline(health) + " – " + cluster.group;
-  setText("group", cluster.group ?? "");
-  const pill = byId("health");
-  const warned = health.state === "healthy" && (health.problems?.length > 0
-    || replicas.some(r => r.heap?.warning) || cluster.strangers?.length > 0);
-  pill.dataset.state = old ? "unknown" : warned ? "degraded" : health.state;
-  setText("health", (old ? "Last known: " : "") + headline(health));
-  byId("nodes").replaceChildren("Nodes: ", ...replicas.map(r => link(r, status.replica)));
-  showGroups(status.groups ?? [], cluster.group);
-  const version = status.process?.version;
-  setText("seen", "As " + status.replica + " sees it"
-    + (old ? ", " + span(sinceMillis) + " ago" : "") + (version ? ". Version " + version : ""));
-}
-
 function show() {
   // There is nothing to show before the node has let us in.
   const covered = known === null && token.isAsking();
   for (const id of ["main", "seen", "nodes", "health"]) byId(id).hidden = covered;
+  if (known === null) showTab(covered ? "Token required" : "No status", "unknown");
   if (covered) return;
   const sinceMillis = Date.now() - knownAt;
   showBanner(sinceMillis);
   showCharts();
   if (known === null) return;
   const { cluster, status, sample } = known;
-  showHead(known, sinceMillis);
-  showProblems(cluster);
+  showHead(known, isOld() ? sinceMillis : null, ROOT);
   if (status.partitioned) {
     if (byId("partitions").hidden) arrangeForPartitions();
     showPartitions(known, ROOT);
@@ -153,33 +105,60 @@ function show() {
   showDetails(cluster.replicas);
 }
 
+/**
+ * Shows what the address names. A link that is still on the page keeps the focus and the position.
+ * Otherwise the page goes to where it was at this address, or else to the view.
+ */
+async function navigate(origin) {
+  if (known === null) return;
+  const lookup = findKey(ROOT);
+  if (origin === byId("find-key")) return;
+  if (!await openView()) return;
+  await lookup;
+  if (origin !== null && isShown(origin)) return;
+  if (restorePosition() || !address().view) return;
+  byId("inspector").scrollIntoView();
+  byId("inspector").focus({ preventScroll: true });
+}
+
 async function look() {
+  const first = known === null;
   try {
     known = await ask();
     knownAt = Date.now();
     trouble = null;
     note(known.sample);
   } catch (failure) {
-    if (failure instanceof token.NotLetIn) {
-      token.ask();
-      if (known === null) return show();
-    }
-    trouble = reasonOf(failure);
+    if (failure instanceof token.NotLetIn && known === null) return show();
+    trouble = whyNot(failure);
     note(null);
   }
   show();
+  if (first) navigate(null);
 }
 
-/** One look after the other; a page that nobody sees, or that lacks the token, asks nothing. */
+/** One look after the other. A page that lacks the token asks nothing. */
 async function go() {
+  let lookedAt = 0;
   while (true) {
     const begun = performance.now();
-    if (!document.hidden && !token.isAsking()) await look();
+    const due = !document.hidden || Date.now() - lookedAt >= HIDDEN_EVERY_MILLIS;
+    if (due && !token.isAsking()) {
+      lookedAt = Date.now();
+      await look();
+    }
     const rest = EVERY_MILLIS - (performance.now() - begun);
     await new Promise(resume => setTimeout(resume, Math.max(100, rest)));
   }
 }
 
-findKeys(read, ROOT);
-setInterval(() => { if (trouble !== null) show(); }, EVERY_MILLIS);
+function showIfOld() {
+  if (trouble !== null || (known !== null && !document.hidden && isOld())) show();
+}
+
+onNavigation(navigate);
+setInterval(showIfOld, EVERY_MILLIS);
+document.addEventListener("visibilitychange", showIfOld);
+// A browser may put a tab in the background to sleep, and keeps its title.
+document.addEventListener("freeze", () => showTab("Ringfence", "unknown"));
 go();

@@ -1,7 +1,7 @@
-import { byId, bytes, count, el, many, setText, show, span } from "./dom.js";
-
-/** Messages are normally delivered within this time. */
-const LATE_MILLIS = 10000;
+import { address, go, href } from "./address.js";
+import { byId, bytes, count, el, fill, many, setText, show, span } from "./dom.js";
+import { LAG_MILLIS } from "./effects.js";
+import { request, whyNot } from "./requests.js";
 
 /** The partition of the key that was looked up. */
 let found = null;
@@ -42,19 +42,20 @@ function role(row, node) {
 
 function backlog({ waiting, ageMillis, held, parked, waitsFor }) {
   const by = waitsFor.length ? ", held up by " + waitsFor.join(", ") : "";
-  return el("td", { class: ageMillis >= LATE_MILLIS || held || parked ? "warn" : null },
+  const kind = ageMillis >= LAG_MILLIS || held || parked ? "warn" : waiting ? "" : "none";
+  return el("td", { class: "backlog " + kind },
     [waiting && count(waiting) + " for " + span(ageMillis) + by, held && count(held) + " held",
       parked && count(parked) + " parked"].filter(Boolean).join("; ") || "–");
 }
 
 function line(row, nodes, root) {
   const size = Math.max(0, ...row.replicas.map(r => r.bytes));
-  return el("tr", { "aria-current": row.partition === found ? "true" : null },
+  return el("tr", { "data-key": row.name, "aria-current": row.partition === found ? "true" : null },
     el("th", { scope: "row" }, link(row, nodes, root),
       row.silent ? el("small", { class: "bad" }, "does not answer") : null),
     ...nodes.map(({ node }) => {
       const [kind, text, title] = role(row, node);
-      return el("td", {}, kind ? el("span", { class: "cell " + kind, title }, text) : null);
+      return el("td", {}, kind ? el("span", { class: "cell " + kind, title, "data-node": node }, text) : null);
     }),
     el("td", { class: "number" }, bytes(size)), backlog(row.messages));
 }
@@ -72,7 +73,7 @@ export function arrangeForPartitions() {
 
 export function showPartitions({ placement, cluster, status }, root) {
   const { nodes } = placement;
-  if (placement.entities) byId("key-text").placeholder = "KIND/KEY";
+  if (placement.entities || status.kinds?.length) byId("key-text").placeholder = "KIND/KEY";
   const partitions = placement.partitions.map(row => ({ ...row,
     statuses: cluster.partitions.find(p => p.partition === row.partition)?.replicas ?? [],
     silent: status.unanswered.some(p => p.partition === row.partition) }));
@@ -82,28 +83,27 @@ export function showPartitions({ placement, cluster, status }, root) {
       + " to " + row.move.to);
   show("moves", moves.length > 0);
   setText("moves", "Moving " + moves.join(", ") + ".");
-  byId("grid").replaceChildren(
+  fill("grid",
     el("thead", {}, el("tr", {}, el("th", { scope: "col" }, "Partition"), ...nodes.map(heading),
       el("th", { scope: "col", class: "number" }, "Stored"),
       el("th", { scope: "col" }, "Messages waiting"))),
     el("tbody", {}, ...partitions.map(row => line(row, nodes, root))));
 }
 
-/** Makes the form look up a key with that function, which fetches a path. */
-export function findKeys(read, root) {
-  byId("find-key").addEventListener("submit", async event => {
-    event.preventDefault();
-    try {
-      const query = new URLSearchParams({ key: byId("key-text").value });
-      const response = await read("v1/partitions?" + query);
-      const { nodes, partitions: [row] } = await response.json();
-      found = row?.partition ?? null;
-      byId("key-found").replaceChildren(...(row
-        ? ["It is in ", link(row, nodes, root), "."]
-        : ["The partitions do not exist yet."]));
-    } catch (failure) {
-      found = null;
-      setText("key-found", "The lookup failed: " + failure.message);
-    }
-  });
+/** Looks up the key that the address names. */
+export async function findKey(root) {
+  const { find: key = "" } = address();
+  byId("key-text").value = key;
+  const [partition, ...text] = !key ? [null] : await request("v1/partitions?" + new URLSearchParams({ key })).then(
+    ({ nodes, partitions: [row] }) => row
+      ? [row.partition, "It is in ", link(row, nodes, root), "."] : [null, "The partitions do not exist yet."],
+    failure => [null, whyNot(failure)]);
+  if (key !== (address().find ?? "")) return;
+  found = partition;
+  fill("key-found", ...text);
 }
+
+byId("find-key").addEventListener("submit", event => {
+  event.preventDefault();
+  go(href({ ...address(), find: byId("key-text").value }), byId("find-key"));
+});

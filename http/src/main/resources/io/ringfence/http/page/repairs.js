@@ -1,5 +1,5 @@
 // The buttons that resume the outboxes of all partitions.
-import { button, byId, setText } from "./dom.js";
+import { button, byId, fill, moment, setText } from "./dom.js";
 import { LETTERS, hasFailed, report, request, whyNot } from "./requests.js";
 
 const ACCEPT = { label: "Resume the stopped outboxes", path: "accept",
@@ -14,11 +14,9 @@ const drop = name => ({ label: "Drop the dead letters of " + name,
   path: name + "/dead-letters/drop?all=true", verb: "dropped", unit: LETTERS,
   question: "Drop all dead letters of " + name + "? This cannot be undone." });
 
-let shown = "";
-
 function say(kind, text) {
   byId("repaired").className = kind;
-  setText("repaired", text);
+  setText("repaired", moment(Date.now()) + ": " + text);
 }
 
 async function perform({ path, verb, unit, question }) {
@@ -32,7 +30,6 @@ async function perform({ path, verb, unit, question }) {
   }
 }
 
-/** The buttons are replaced only when they change, so that they keep the focus. */
 export function showRepairs(outboxes) {
   const dead = new Set(outboxes.filter(o => o.deadLetters).map(o => o.name).sort());
   // A rewound consumer waits until its read model has been emptied.
@@ -42,8 +39,5 @@ export function showRepairs(outboxes) {
     + " This also replaces all rows of the tables " + tables.join(", ") + "." } : ACCEPT;
   const repairs = [...(stopped.some(o => !o.table) ? [accept] : []), ...tables.map(refill),
     ...[...dead].flatMap(name => [retry(name), drop(name)])];
-  const labels = repairs.map(r => r.label).join();
-  if (labels === shown) return;
-  shown = labels;
-  byId("repairs").replaceChildren(...repairs.map(r => button(r.label, () => perform(r))));
+  fill("repairs", ...repairs.map(r => button(r.label, () => perform(r))));
 }

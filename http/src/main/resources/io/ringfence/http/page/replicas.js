@@ -1,4 +1,4 @@
-import { byId, bytes, count, el, many, show, span, table } from "./dom.js";
+import { bytes, count, el, many, setText, show, span, table } from "./dom.js";
 import { differs } from "./digests.js";
 import { home } from "./details.js";
 import { lastFailover } from "./leader.js";
@@ -119,8 +119,8 @@ function showChange(members) {
   const changing = Boolean(members?.before.length);
   show("change", changing);
   if (!changing) return;
-  byId("change").textContent = "The voters change from " + members.before.join(", ") + " to "
-    + members.voters.join(", ") + ". Until that is over, a majority of both has to agree.";
+  setText("change", "The voters change from " + members.before.join(", ") + " to "
+    + members.voters.join(", ") + ". Until that is over, a majority of both has to agree.");
 }
 
 /** The nodes of a group with partitions, without the roles of their replicas of its table. */

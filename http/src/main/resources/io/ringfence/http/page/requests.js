@@ -1,4 +1,4 @@
-// The requests that a button makes, and their results as text.
+// The requests of the page, and their results as text.
 import { many } from "./dom.js";
 import * as token from "./token.js";
 
@@ -6,16 +6,30 @@ import * as token from "./token.js";
 const exact = (key, value, context) => typeof value === "number" && context?.source
   && context.source !== String(value) ? JSON.rawJSON(context.source) : value;
 
-/** A change that has failed in some partitions still has a result for each. */
-export async function request(target, method = "GET") {
-  const answer = await fetch(target, { method, cache: "no-store", headers: token.headers() });
-  const body = JSON.parse(await answer.text(), exact);
-  if (answer.ok || body.partitions) return body;
-  throw new Error(body.detail ?? "HTTP status " + answer.status);
+/** Longer than a node waits for its partitions and its databases. */
+const TIMEOUT_MILLIS = 60_000;
+
+/** Asks for a token if the node wants another one. */
+export async function send(target, method, timeoutMillis) {
+  const headers = token.headers();
+  const response = await fetch(target,
+    { method, headers, cache: "no-store", signal: AbortSignal.timeout(timeoutMillis) });
+  if (response.status !== 401) return response;
+  token.ask(headers);
+  throw new token.NotLetIn("it asks for another token");
 }
 
-export const whyNot = failure => failure instanceof TypeError ? "This node does not answer."
-  : "This node says: " + failure.message + ".";
+/** A change that has failed in some partitions still has a result for each. */
+export async function request(target, method = "GET") {
+  const response = await send(target, method, TIMEOUT_MILLIS);
+  const isJson = response.headers.get("Content-Type")?.includes("json");
+  const body = isJson ? JSON.parse(await response.text(), exact) : {};
+  if (response.ok || body.partitions) return body;
+  throw new Error(body.detail ?? "HTTP status " + response.status);
+}
+
+export const whyNot = failure => failure instanceof TypeError || failure.name === "TimeoutError"
+  ? "This node does not answer." : "This node says: " + failure.message + ".";
 
 /** One sentence for each text, with the names of the partitions that have it. */
 export function byText(pairs) {

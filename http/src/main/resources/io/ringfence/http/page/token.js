@@ -11,6 +11,8 @@ export class NotLetIn extends Error {}
 
 let token = remembered();
 let asking = false;
+/** Where the user was when the form appeared. */
+let interrupted = null;
 
 /** A browser may forbid to keep anything: then a reload asks again. */
 function remembered() {
@@ -35,8 +37,10 @@ export const headers = () => (token === null ? {} : { Authorization: "Bearer " +
 /** Whether nothing can be asked until somebody has typed a token. */
 export const isAsking = () => asking;
 
-/** Shows the form; what the node refused is forgotten. */
-export function ask() {
+/** Shows the form, unless another token has been typed since those headers were rejected. */
+export function ask(rejected) {
+  if (asking || rejected.Authorization !== headers().Authorization) return;
+  if (byId("token").hidden) interrupted = { focused: document.activeElement, top: scrollY };
   setText("token-said", token === null ? "" : "That is not the token that this node was given.");
   token = null;
   remember();
@@ -53,6 +57,9 @@ export function letIn() {
   document.body.dataset.token = "shown";
   byId("token").hidden = true;
   byId("token-text").value = "";
+  if (interrupted === null) return;
+  interrupted.focused.focus({ preventScroll: true });
+  scrollTo(0, interrupted.top);
 }
 
 byId("token").addEventListener("submit", event => {

@@ -173,7 +173,7 @@ class SpringExampleIT {
             Files.write(PROJECT.resolve("entries.png"), browser.screenshot("#inspector"));
 
             browser.eval(
-                    "[...document.querySelectorAll('#views button')].find(b => b.innerText == 'Dead"
+                    "[...document.querySelectorAll('#views a')].find(b => b.innerText == 'Dead"
                             + " letters of webhook').click()");
             browser.await("document.querySelector('#items').innerText.includes('404')");
             Files.write(PROJECT.resolve("dead-letters.png"), browser.screenshot("#inspector"));

@@ -7,6 +7,7 @@ import io.ringfence.http.internal.server.Site;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,24 +35,16 @@ public final class PageRoutes {
 
     private static final String DIRECTORY = "/page/";
     private static final String SCRIPT = "text/javascript; charset=UTF-8";
-    private static final Map<String, String> FILES =
-            Map.ofEntries(
-                    Map.entry("page.css", "text/css; charset=UTF-8"),
-                    Map.entry("page.js", SCRIPT),
-                    Map.entry("dom.js", SCRIPT),
-                    Map.entry("replicas.js", SCRIPT),
-                    Map.entry("releases.js", SCRIPT),
-                    Map.entry("clocks.js", SCRIPT),
-                    Map.entry("details.js", SCRIPT),
-                    Map.entry("digests.js", SCRIPT),
-                    Map.entry("effects.js", SCRIPT),
-                    Map.entry("inspector.js", SCRIPT),
-                    Map.entry("partitions.js", SCRIPT),
-                    Map.entry("repairs.js", SCRIPT),
-                    Map.entry("requests.js", SCRIPT),
-                    Map.entry("leader.js", SCRIPT),
-                    Map.entry("charts.js", SCRIPT),
-                    Map.entry("token.js", SCRIPT));
+    private static final String STYLE = "text/css; charset=UTF-8";
+    private static final List<String> FILES =
+            List.of(
+                    """
+                    page.css page.js address.js cells.js charts.js clocks.js details.js digests.js
+                    dom.js effects.js entity.js head.js inspector.js leader.js letters.js
+                    partitions.js patch.js reading.js releases.js repairs.js replicas.js
+                    requests.js token.js views.js
+                    """
+                            .split("\\s+"));
 
     /** The routes of all groups share these. */
     private static final Map<String, Response> LOADED = new ConcurrentHashMap<>();
@@ -60,9 +53,10 @@ public final class PageRoutes {
 
     public static void addTo(Routes routes) {
         on(routes, "/", "/", file("index.html", "text/html; charset=UTF-8"));
-        FILES.forEach(
-                (name, type) ->
-                        on(routes, DIRECTORY + name, DIRECTORY + Routes.NAME, file(name, type)));
+        for (String name : FILES) {
+            Response file = file(name, name.endsWith(".js") ? SCRIPT : STYLE);
+            on(routes, DIRECTORY + name, DIRECTORY + Routes.NAME, file);
+        }
     }
 
     private static void on(Routes routes, String path, String label, Response response) {
