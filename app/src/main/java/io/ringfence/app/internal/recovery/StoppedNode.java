@@ -72,15 +72,11 @@ public final class StoppedNode implements AutoCloseable {
     /**
      * A node tries again after its short timeouts, but a command would fail, as on a busy machine.
      */
-    private static final Config PATIENT =
+    private static final Config LONG_TIMEOUTS =
             ConfigFactory.parseString(
                     """
                     akka-persistence-jdbc.shared-databases.ringfence.db.connectionTimeout = 20000
-                    ringfence {
-                      chunk-store.connection-timeout = 20 s
-                      journal { circuit-breaker.call-timeout = 60 s, recovery-event-timeout = 60 s }
-                      snapshot-store.circuit-breaker.call-timeout = 60 s
-                    }
+                    ringfence.chunk-store.connection-timeout = 20 s
                     """);
 
     private final Hold hold;
@@ -237,7 +233,7 @@ public final class StoppedNode implements AutoCloseable {
                                 "akka.actor.provider", "local",
                                 "akka.coordinated-shutdown.run-by-jvm-shutdown-hook", "off"),
                         "a replica alone");
-        return RingfenceConfig.load(overrides.withFallback(file).withFallback(PATIENT));
+        return RingfenceConfig.load(overrides.withFallback(file).withFallback(LONG_TIMEOUTS));
     }
 
     private static List<String> persistenceIds(Database database) {
