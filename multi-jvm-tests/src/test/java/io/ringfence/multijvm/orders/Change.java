@@ -9,7 +9,9 @@ import java.util.List;
 
 /** What a release changes in {@code src/test/releases/orders}. Any order of the changes works. */
 enum Change {
-    /** A customer gets a phone, and a note gets an author, which its repeats lack. */
+    /**
+     * A customer gets a phone, and a note gets an author. The repeat of an earlier note has none.
+     */
     FIELD,
 
     /** There are vouchers, and a table of them. */

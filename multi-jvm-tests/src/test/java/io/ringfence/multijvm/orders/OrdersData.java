@@ -188,23 +188,28 @@ final class OrdersData {
         if (ledger.isDown()) load.complete(Command.note(OPEN, "waits", List.of(SECRET), 2));
         nodes.run("entity", "delete", "order", PAID);
         List<String> entities = load.model().erase(PERSON);
-        List<String> lines =
-                entities.stream()
-                        .map(
-                                e ->
-                                        "{\"kind\":\"%s\",\"key\":\"%s\"}"
-                                                .formatted(Fact.kindOf(e), e.split("/", -1)[1]))
-                        .toList();
+        List<ObjectNode> lines = entities.stream().map(OrdersData::lineOf).toList();
         String[] erase = {"erase", "order", "--jsonl", "--file=" + write("erased", lines)};
         if (ledger.isDown()) {
-            NodeProcess first = nodes.launch(erase);
-            assertThat(first.exitCode(TestCluster.FORMING))
-                    .as("%s %s", first.output(), first.errorOutput())
-                    .isEqualTo(INCOMPLETE);
-            assertThat(first.output()).anyMatch(line -> line.contains(Ledger.NAME));
+            assertIncomplete(nodes.launch(erase));
             ledger.comeUp();
         }
         nodes.run(erase);
+        assertErased();
+        ledger.rebuild();
+        load.complete(NOTE);
+        return entities.toString();
+    }
+
+    /** An erasure drops no event that waits for the consumer. */
+    private static void assertIncomplete(NodeProcess erasure) {
+        int code = erasure.exitCode(TestCluster.FORMING);
+        assertThat(code).as("%s %s", erasure.output(), erasure.errorOutput()).isEqualTo(INCOMPLETE);
+        assertThat(erasure.output()).anyMatch(line -> line.contains(Ledger.NAME));
+    }
+
+    /** What the handlers of outboxes have written remains, and so do its samples. */
+    private void assertErased() throws IOException {
         for (Node node : nodes.cluster.nodes()) {
             assertThat(filesWithSecret(node.dataDirectory()))
                     .as("files after an erasure")
@@ -214,9 +219,11 @@ final class OrdersData {
         assertThat(database.tablesWith(PERSON + "-"))
                 .as("tables with an erased key")
                 .isSubsetOf("payments", "parcels", Ledger.NAME, "pg_stats");
-        ledger.rebuild();
-        load.complete(NOTE);
-        return entities.toString();
+    }
+
+    private static ObjectNode lineOf(String entity) {
+        String[] id = entity.split("/", -1);
+        return JSON.createObjectNode().put("kind", id[0]).put("key", id[1]);
     }
 
     private String write(String name, List<?> lines) {

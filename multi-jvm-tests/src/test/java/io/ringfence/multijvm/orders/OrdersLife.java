@@ -21,8 +21,8 @@ final class OrdersLife {
     /** No fault excuses these lines of a log. Akka's quarantine of a UID is not a replica's. */
     private static final Pattern BUG =
             Pattern.compile(
-                    "(?<!UID is now )quarantin|"
-                        + " differ|^java\\.(lang|util)\\.(?!Interrupted)\\w+Exception");
+                    "(?<!UID is now )quarantin| differ"
+                            + "|^java\\.(lang|util)\\.(?!Interrupted)\\w+Exception");
 
     private record Backup(Path directory, int partitions, OrdersModel model) {}
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
         disabledReason = "this user may mount no file system")
 class OrdersSoakIT {
     static LongStream seeds() {
-        return Stream.of(System.getProperty("orders.seeds", "8,13,14").split(",", -1))
+        return Stream.of(System.getProperty("orders.seeds", "5,22,40").split(",", -1))
                 .mapToLong(Long::parseLong);
     }
 
