@@ -20,6 +20,11 @@ public final class AccountKind
 
     public record Post(String number, Posting posting) implements Command {}
 
+    /** Replies with the new balance. */
+    public record PostThenReply(String number, Posting posting) implements Command {}
+
+    public record Balance(String number) implements Command {}
+
     public sealed interface Event {}
 
     public record Opened(String number, int bytes) implements Event {}
@@ -49,6 +54,10 @@ public final class AccountKind
 
     @Override
     public Decision<Event, Amount> decide(Account account, Context context, Command command) {
+        if (command instanceof Balance) return Decision.reply(account.balance());
+        if (command instanceof PostThenReply post) {
+            return Decision.persistThenReply(new Posted(post.posting()), Account::balance);
+        }
         Event event =
                 command instanceof Open open
                         ? new Opened(open.number(), open.bytes())

@@ -10,6 +10,7 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.benchmarks.load.RandomValues;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.table.StateTable;
 import java.lang.management.ManagementFactory;
@@ -32,6 +33,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -255,14 +257,13 @@ final class EntityLoad implements Host.Requests {
     }
 
     private boolean isFilled() {
-        return partitions
-                .outboxes(TIMEOUT)
-                .toCompletableFuture()
-                .join()
-                .get(0)
-                .orElseThrow()
-                .stream()
-                .noneMatch(table -> table.oldest().equals(Optional.of(EntryId.ZERO)));
+        return outboxes().noneMatch(table -> table.oldest().equals(Optional.of(EntryId.ZERO)));
+    }
+
+    /** Those of all partitions, with the tables. */
+    Stream<OutboxStatus> outboxes() {
+        return partitions.outboxes(TIMEOUT).toCompletableFuture().join().stream()
+                .flatMap(partition -> partition.orElseThrow().stream());
     }
 
     /** Of the writes since the last call. */

@@ -39,6 +39,8 @@ public final class Host {
         CONSUMERS,
         /** Also the counters of a {@link KeyLoad}, in one partition. */
         KEYS,
+        /** The kinds of a {@link FeatureLoad}, in partitions. */
+        FEATURES,
         /** One {@link MapLoad.KeyedMap} in partitions. */
         PARTITIONS,
         /** An {@link EventMap} in each group. */
@@ -63,6 +65,8 @@ public final class Host {
             ConsumerLoad.serve(arguments);
         } else if (application == Application.KEYS) {
             KeyLoad.serve(arguments);
+        } else if (application == Application.FEATURES) {
+            FeatureLoad.serve(count, arguments);
         } else if (application == Application.PARTITIONS) {
             var map = Group.of("map", new MapLoad.KeyedMap()).withPartitions(count);
             serveMaps(List.of(map.withVoters(voters)), arguments);
@@ -94,11 +98,14 @@ public final class Host {
 
     private static void serveEntities(Group<?, ?, ?> group, String[] arguments)
             throws IOException, InterruptedException {
-        HttpListening listening = HttpListening.at(Site.HOST, 0).withToken(Token.of(TOKEN));
         try (var host = setup(group, arguments).start();
-                var http = OperatorHttp.start(host, listening)) {
+                var http = startHttp(host)) {
             serve(host, group, new EntityLoad(group, host, arguments[0], http.urlAt(Site.HOST)));
         }
+    }
+
+    static OperatorHttp startHttp(ReplicaHost<?, ?> host) {
+        return OperatorHttp.start(host, HttpListening.at(Site.HOST, 0).withToken(Token.of(TOKEN)));
     }
 
     private static void serveMaps(

@@ -44,7 +44,7 @@ public final class Reports {
     private static final int TURNS = 4;
     private static final int TURN_SECONDS = 15;
 
-    private interface Work {
+    interface Work {
         void run() throws IOException, InterruptedException, SQLException;
     }
 
@@ -175,7 +175,11 @@ public final class Reports {
     }
 
     private Path file(int keys) throws IOException {
-        Path file = Path.of(cluster.path("import.jsonl"));
+        return writeValues(Path.of(cluster.path("import.jsonl")), keys);
+    }
+
+    /** Writes the lines of an import. */
+    static Path writeValues(Path file, int keys) throws IOException {
         RandomValues values = new RandomValues(EntityLoad.VALUE_BYTES);
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
             for (int key = 0; key < keys; key++) {
@@ -331,7 +335,7 @@ public final class Reports {
         }
     }
 
-    private static void require(long found, long expected, String what) throws IOException {
+    static void require(long found, long expected, String what) throws IOException {
         if (found != expected) throw new IOException(found + " " + what + ", and not " + expected);
     }
 }

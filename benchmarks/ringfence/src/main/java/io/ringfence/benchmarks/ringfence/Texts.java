@@ -3,6 +3,7 @@ package io.ringfence.benchmarks.ringfence;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.entity.Entity;
+import io.ringfence.entity.Migration;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -93,6 +94,13 @@ public abstract class Texts<C extends Texts.Command, E extends Texts.Event>
     @Override
     public State empty() {
         return new State("");
+    }
+
+    @Override
+    public Migration<State> migration() {
+        return Boolean.getBoolean(FeatureLoad.SECOND_RELEASE_PROPERTY)
+                ? Migration.from(State.class).to(State.class, same -> same, same -> same)
+                : Entity.super.migration();
     }
 
     @Override
