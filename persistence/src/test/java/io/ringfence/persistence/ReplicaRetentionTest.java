@@ -4,6 +4,7 @@ import static io.ringfence.persistence.NoteSystem.GROUP;
 import static io.ringfence.persistence.NoteSystem.R1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -229,13 +230,17 @@ class ReplicaRetentionTest {
     }
 
     private static <T> T life(Database database, Life<T> life) throws Exception {
+        return life(database, ConfigFactory.empty(), life);
+    }
+
+    private static <T> T life(Database database, Config settings, Life<T> life) throws Exception {
         Config smallTail =
                 ConfigFactory.parseString(
                         "ringfence.retention { akka-snapshot-size = 2 MiB, akka-snapshot-events = 5"
                                 + " }");
         Config config =
                 Journal.configure(
-                        smallTail.withFallback(Timeouts.GENEROUS).withFallback(DEFAULTS),
+                        settings.withFallback(smallTail).withFallback(Timeouts.GENEROUS).withFallback(DEFAULTS),
                         database,
                         GROUP,
                         R1);
@@ -286,6 +291,33 @@ class ReplicaRetentionTest {
                 .containsExactly("S5:Checkpoint");
         assertThat(largest(database)).isLessThan((TAIL + 1L) * VALUE_BYTES);
         assertRecovers(database, written);
+    }
+
+    /** No timer fires, so a deletion that pauses never ends. */
+    @Test
+    void aPurgeDeletesItsRowsAndThoseOfAnEarlierSnapshotWithoutPauses() throws Exception {
+        Database database = SERVER.fresh();
+        Schema.prepare(database);
+        life(
+                database,
+                ManualTime.config(),
+                (system, scribe) -> {
+                    ReplicaState state = writeThroughASnapshot(system, scribe);
+                    long withoutCheckpoint = 3 * TAIL + 2 + EVERY;
+                    Eventually.until(
+                            "a deletion has started", () -> rows(database) < withoutCheckpoint);
+                    state = write(system, scribe, purge(state, state.log().lastId().index()));
+                    write(system, scribe, taken(state));
+                    Eventually.until("the rows are gone", () -> rows(database) == 1);
+                    return state;
+                });
+    }
+
+    private static Event purge(ReplicaState state, Index upTo) {
+        EntryId last = state.log().lastId();
+        long next = last.index().next().value();
+        Entry marker = Entry.of(EntryId.of(1, next), next, new Content.SnapshotMarker(upTo));
+        return new Event.EntriesAppended(last, List.of(marker), marker.index());
     }
 
     @ParameterizedTest
@@ -346,11 +378,7 @@ class ReplicaRetentionTest {
     void theFirstSnapshotAfterAPurgeIsStoredEvenIfItsMarkerWasSkipped() {
         Retention retention = retention(DEFAULTS);
         ReplicaState state = holding(20, retention);
-        Entry marker = Entry.of(EntryId.of(1, 21), 21, new Content.SnapshotMarker(Index.of(5)));
-        state =
-                state.apply(
-                        new Event.EntriesAppended(
-                                state.log().lastId(), List.of(marker), marker.index()));
+        state = state.apply(purge(state, Index.of(5)));
         for (boolean first : List.of(true, false)) {
             Event append = append(state);
             retention.isDue(state, append, 25);

@@ -1,6 +1,7 @@
 package io.ringfence.persistence.internal.journal;
 
 import akka.actor.AbstractActor;
+import akka.actor.ActorRef;
 import akka.actor.Props;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Terminated;
@@ -47,8 +48,13 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         long eventBytes();
     }
 
-    /** Akka has stored the state. */
-    public record Stored(long number, long earlier, long eventBytes) implements Command {}
+    /**
+     * Akka has stored the state.
+     *
+     * @param purges whether a purge waits for the deletion
+     */
+    public record Stored(long number, long earlier, long eventBytes, boolean purges)
+            implements Command {}
 
     /** The state has to be stored first. */
     public record Store(Checkpoint checkpoint, long earlier, long eventBytes) implements Command {
@@ -59,9 +65,12 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     }
 
     private final Target target;
-    private Command newest = new Stored(0, 0, 0);
+    private Command newest = new Stored(0, 0, 0, false);
     private long startedUpTo;
-    private boolean busy;
+
+    /** Null unless a command is running. */
+    private ActorRef eraser;
+
     private volatile DeletionPace pace = DeletionPace.first(nowMillis());
 
     /** All events up to this number are deleted; 0 if unknown. Has one writer at a time. */
@@ -69,6 +78,9 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
 
     /** Whether the next command is waiting. */
     private volatile boolean superseded;
+
+    /** The events up to this number are deleted without pauses. */
+    private volatile long purged;
 
     private Deletions(ActorContext<Command> context, Target target) {
         super(context);
@@ -90,25 +102,29 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private Behavior<Command> onCommand(Command command) {
         if (command.number() <= newest.number()) return this;
         newest = command;
-        superseded = busy;
-        if (!busy) start(command);
+        superseded = eraser != null;
+        if (command instanceof Stored stored && stored.purges()) {
+            purged = stored.number();
+            if (eraser != null) eraser.tell(new Purging(), ActorRef.noSender());
+        }
+        if (eraser == null) start(command);
         return this;
     }
 
     private Behavior<Command> onEraserStopped() {
-        busy = false;
+        eraser = null;
         if (newest.number() > startedUpTo) start(newest);
         return this;
     }
 
     private void start(Command command) {
-        busy = true;
         superseded = false;
         startedUpTo = command.number();
         pace = pace.next(nowMillis());
-        newest = new Stored(startedUpTo, 0, 0);
-        Props eraser = Props.create(Eraser.class, () -> new Eraser(command));
-        Adapter.watch(getContext(), Adapter.actorOf(getContext(), eraser));
+        newest = new Stored(startedUpTo, 0, 0, false);
+        Props props = Props.create(Eraser.class, () -> new Eraser(command));
+        eraser = Adapter.actorOf(getContext(), props);
+        Adapter.watch(getContext(), eraser);
     }
 
     private static long nowMillis() {
@@ -116,6 +132,8 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     }
 
     private record Resume() {}
+
+    private record Purging() {}
 
     /**
      * Stores the checkpoint, deletes older snapshots and the events that it covers, and stops. It
@@ -186,6 +204,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
                     .match(SaveSnapshotFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteMessagesSuccess.class, this::onDeleted)
                     .match(Resume.class, resume -> deleteNext())
+                    .match(Purging.class, purging -> endPause())
                     .match(DeleteMessagesFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteSnapshotsFailure.class, this::onStatesKept)
                     .match(DeleteSnapshotsSuccess.class, done -> deleteNext())
@@ -220,7 +239,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         private void onDeleted(DeleteMessagesSuccess deleted) {
             deletedUpTo = deleted.toSequenceNr();
             erased = deletedUpTo;
-            long pauseMillis = dueMillis - nowMillis();
+            long pauseMillis = deletedUpTo < purged ? 0 : dueMillis - nowMillis();
             if (deletedUpTo >= upTo || (superseded && pauseMillis > 0)) {
                 getContext().stop(getSelf());
             } else if (pauseMillis <= 0) {
@@ -229,6 +248,12 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
                 Duration pause = Duration.ofMillis(pauseMillis);
                 timers().startSingleTimer(Resume.class, new Resume(), pause);
             }
+        }
+
+        private void endPause() {
+            if (!timers().isTimerActive(Resume.class)) return;
+            timers().cancel(Resume.class);
+            deleteNext();
         }
 
         /** The deletion after the next snapshot removes the remaining rows. */

@@ -44,6 +44,9 @@ public final class Retention {
     /** Whether Akka will store a snapshot after the events that are being written. */
     private boolean storing;
 
+    /** Whether a purge waits for the deletion behind the next state that Akka stores. */
+    private boolean purging;
+
     private Retention(
             Deletions.Target target, int everyEvents, long bytesMax, LongSupplier freeHeapBytes) {
         this.target = target;
@@ -98,6 +101,7 @@ public final class Retention {
      */
     public boolean isDue(ReplicaState before, Event event, long number) {
         storing = isDueAfter(before, event, number);
+        purging |= event instanceof Event.SnapshotTaken && mayPurge(before, event);
         // Akka skips this check for the remaining events of the same write.
         newest = storing ? 0 : number;
         return storing;
@@ -150,8 +154,10 @@ public final class Retention {
 
     /** Call it after Akka stored a snapshot. Deletes the obsolete rows in the background. */
     public void onStored(ActorContext<?> context, long number) {
-        deletions(context).tell(new Deletions.Stored(number, number - events, eventBytes()));
+        deletions(context)
+                .tell(new Deletions.Stored(number, number - events, eventBytes(), purging));
         events = 0;
+        purging = false;
     }
 
     /** Call it after the actor has replayed its journal. */
