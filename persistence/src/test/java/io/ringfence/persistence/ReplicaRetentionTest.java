@@ -240,7 +240,9 @@ class ReplicaRetentionTest {
                                 + " }");
         Config config =
                 Journal.configure(
-                        settings.withFallback(smallTail).withFallback(Timeouts.GENEROUS).withFallback(DEFAULTS),
+                        settings.withFallback(smallTail)
+                                .withFallback(Timeouts.GENEROUS)
+                                .withFallback(DEFAULTS),
                         database,
                         GROUP,
                         R1);

@@ -80,8 +80,7 @@ public final class BackupCommand extends ClientCommand {
         }
         Destination to = new Destination(file);
         BackupDownload download =
-                new BackupDownload(
-                        client(), console, total -> console.progress("MB saved", total)::at);
+                new BackupDownload(client(), console, console.fileProgress("saved"));
         try {
             // Opens the destination first, so that a wrong path causes no snapshot.
             BackupHeader saved = to.write(out -> download.save(requestSnapshot(), out));

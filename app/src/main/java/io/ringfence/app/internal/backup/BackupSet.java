@@ -3,7 +3,7 @@ package io.ringfence.app.internal.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.app.internal.support.Console;
+import io.ringfence.app.internal.support.FileProgress;
 import io.ringfence.app.internal.support.Json;
 import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.internal.replica.entity.store.EntityBackup;
@@ -16,6 +16,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 
 /**
  * A backup of all partitions of a group: a directory with a file for each partition, and a manifest
@@ -66,11 +68,9 @@ public record BackupSet(Path directory, String group, List<String> digests) {
     /**
      * Reads the manifest, and checks every file against it.
      *
-     * @param progress creates the report for that many files
      * @throws IOException if a file is missing, damaged, or of another moment
      */
-    public static BackupSet read(Path directory, IntFunction<Console.Progress> progress)
-            throws IOException {
+    public static BackupSet read(Path directory, FileProgress progress) throws IOException {
         Path manifest = directory.resolve(MANIFEST);
         if (!Files.exists(manifest)) {
             throw new IOException(
@@ -87,17 +87,23 @@ public record BackupSet(Path directory, String group, List<String> digests) {
             throw new IOException(manifest + " is damaged");
         }
         BackupSet set = new BackupSet(directory, group, digests);
-        set.verify(progress.apply(digests.size()));
+        set.verify(progress);
         return set;
     }
 
-    private void verify(Console.Progress progress) throws IOException {
+    /** A file that is missing counts as empty. */
+    private LongConsumer addTo(FileProgress progress, int partition) {
+        return progress.add(Partition.name(group, partition), file(partition).toFile().length());
+    }
+
+    private void verify(FileProgress progress) throws IOException {
+        List<LongConsumer> checked =
+                IntStream.range(0, digests.size()).mapToObj(p -> addTo(progress, p)).toList();
         List<String> foreign = new ArrayList<>();
         for (int p = 0; p < digests.size(); p++) {
-            if (!verifiedDigest(p).equals(digests.get(p))) {
+            if (!verifiedDigest(p, checked.get(p)).equals(digests.get(p))) {
                 foreign.add(file(p).getFileName().toString());
             }
-            progress.at(p + 1L);
         }
         Optional<String> conflicts = conflicts();
         if (foreign.isEmpty() && conflicts.isEmpty()) return;
@@ -110,13 +116,14 @@ public record BackupSet(Path directory, String group, List<String> digests) {
                         + ". Use the files of one backup");
     }
 
-    private String verifiedDigest(int partition) throws IOException {
+    private String verifiedDigest(int partition, LongConsumer checked) throws IOException {
         try (DataInputStream in = open(partition)) {
             BackupHeader header = BackupHeader.read(in);
             if (!header.group().equals(Partition.name(group, partition))) {
                 throw new IOException(file(partition) + " is a backup of " + header.group());
             }
-            if (EntityBackup.verify(header, in)) return header.chunks().digest();
+            var counted = new CountedCopy(in, OutputStream.nullOutputStream(), checked);
+            if (EntityBackup.verify(header, counted)) return header.chunks().digest();
             throw new IOException(file(partition) + " is damaged: its checksum differs");
         } catch (EOFException e) {
             throw new IOException(file(partition) + " is damaged: its end is missing", e);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.app.internal.support.CommandFailure;
 import io.ringfence.app.internal.support.Console;
 import io.ringfence.app.internal.support.Exit;
+import io.ringfence.app.internal.support.FileProgress;
 import io.ringfence.app.internal.support.Json;
 import io.ringfence.app.internal.support.NodeAddresses;
 import io.ringfence.app.internal.support.NodeCalls;
@@ -129,7 +130,8 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             List<Future<BackupHeader>> pending = new ArrayList<>();
-            marks.forEach(mark -> pending.add(threads.submit(() -> fetch(mark))));
+            FileProgress files = command.console.fileProgress("saved");
+            marks.forEach(mark -> pending.add(threads.submit(() -> fetch(mark, files))));
             Console.Progress progress =
                     command.console.progress("partitions saved", pending.size());
             List<BackupHeader> saved = new ArrayList<>();
@@ -157,7 +159,8 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
     }
 
     /** Any replica has the snapshot. */
-    private BackupHeader fetch(JsonNode mark) throws IOException, InterruptedException {
+    private BackupHeader fetch(JsonNode mark, FileProgress progress)
+            throws IOException, InterruptedException {
         String name = name(mark);
         IOException failure =
                 new IOException(
@@ -165,8 +168,7 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
         for (JsonNode node : mark.path("urls")) {
             try {
                 BackupDownload download =
-                        new BackupDownload(
-                                callsTo(node.asText(), name), command.console, total -> done -> {});
+                        new BackupDownload(callsTo(node.asText(), name), command.console, progress);
                 return new BackupCommand.Destination(BackupSet.file(directory, name))
                         .write(out -> download.save(mark.path("index").asLong(), out));
             } catch (IOException e) {

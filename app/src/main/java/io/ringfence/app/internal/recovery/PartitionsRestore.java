@@ -4,6 +4,7 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.app.internal.backup.BackupSet;
 import io.ringfence.app.internal.backup.FrozenBackup;
 import io.ringfence.app.internal.support.Console;
+import io.ringfence.app.internal.support.FileProgress;
 import io.ringfence.internal.node.partition.RestoreMark;
 import io.ringfence.internal.node.partition.RestoredGroups;
 import io.ringfence.internal.node.partition.StoredPartitions;
@@ -47,7 +48,9 @@ record PartitionsRestore(
             }
         } else {
             try (DataInputStream in = set.open(partition)) {
-                node.restore(BackupHeader.read(in), in, bytes -> {});
+                BackupHeader header = BackupHeader.read(in);
+                FileProgress progress = console.fileProgress("restored for " + header.group());
+                node.restore(header, in, progress.add(header.group(), header.snapshot().bytes()));
             }
         }
     }

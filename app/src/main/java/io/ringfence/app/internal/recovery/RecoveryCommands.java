@@ -12,6 +12,7 @@ import io.ringfence.app.internal.node.NodeSettings;
 import io.ringfence.app.internal.support.CommandFailure;
 import io.ringfence.app.internal.support.Console;
 import io.ringfence.app.internal.support.Exit;
+import io.ringfence.app.internal.support.FileProgress;
 import io.ringfence.app.internal.support.Input;
 import io.ringfence.app.internal.support.Json;
 import io.ringfence.app.internal.support.LoadedSettings;
@@ -318,7 +319,6 @@ public final class RecoveryCommands {
                         + " group, which must not run any more."
             })
     public static final class Restore extends LocalCommand {
-        private static final int MEGABYTE = 1_000_000;
         private static final String TRIAL_NEXT =
                 "Restore the service's other groups with --trial too. Then start the service as %s"
                         + " on this data directory, and read from it.";
@@ -421,7 +421,7 @@ public final class RecoveryCommands {
         /** Returns the operator's next step. */
         private String restorePartitions(GroupReplica chosen, Optional<Database> external)
                 throws IOException, InterruptedException {
-            BackupSet set = BackupSet.read(file, files -> console.progress("files checked", files));
+            BackupSet set = BackupSet.read(file, console.fileProgress("checked"));
             List<String> nodes = trial ? List.of(chosen.replica().name()) : validated(this::nodes);
             if (!nodes.contains(chosen.replica().name())) {
                 throw usageError(
@@ -519,14 +519,8 @@ public final class RecoveryCommands {
 
         private void write(StoppedNode node, BackupHeader header, DataInputStream in)
                 throws IOException {
-            long total = header.snapshot().bytes() / MEGABYTE;
-            Console.Progress progress = console.progress("MB restored", total);
-            node.restore(
-                    header,
-                    in,
-                    bytes -> {
-                        if (bytes / MEGABYTE < total) progress.at(bytes / MEGABYTE);
-                    });
+            FileProgress progress = console.fileProgress("restored");
+            node.restore(header, in, progress.add(header.group(), header.snapshot().bytes()));
         }
     }
 }

@@ -23,6 +23,11 @@ public record Console(PrintStream out, PrintStream err) {
         return new Progress(err, what, total, System::nanoTime);
     }
 
+    /** Creates a progress report for files. {@code verb} is a word such as "saved". */
+    public FileProgress fileProgress(String verb) {
+        return new FileProgress(err, verb, System::nanoTime);
+    }
+
     /** The standard streams. They use UTF-8 if the locale is ASCII, so that no text is lost. */
     public static Console ofSystem() {
         if (!Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {

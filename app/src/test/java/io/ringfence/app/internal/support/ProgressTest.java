@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {
@@ -28,6 +29,24 @@ class ProgressTest {
         at(1_000, 10);
         assertThat(said.toString(UTF_8).lines())
                 .containsExactly("200 of 1,000 keys", "700 of 1,000 keys", "1,000 of 1,000 keys");
+    }
+
+    @Test
+    void filesAreAddedUpAndOneThatStartsAgainCountsOnce() {
+        FileProgress files = new FileProgress(new PrintStream(said, true), "saved", () -> nanos);
+        LongConsumer first = files.add("shop-0", 30_000_000);
+        files.add("shop-1", 10_000_000).accept(9_000_000);
+        nanos += Duration.ofSeconds(1).toNanos();
+        first.accept(5_000_000);
+        first.accept(6_000_000);
+        LongConsumer second = files.add("shop-1", 10_000_000);
+        nanos += Duration.ofSeconds(1).toNanos();
+        first.accept(30_000_000);
+        nanos += Duration.ofSeconds(1).toNanos();
+        second.accept(10_000_000);
+
+        assertThat(said.toString(UTF_8).lines())
+                .containsExactly("14 of 40 MB saved", "30 of 40 MB saved");
     }
 
     @Test
