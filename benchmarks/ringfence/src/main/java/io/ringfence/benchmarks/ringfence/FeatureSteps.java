@@ -41,6 +41,9 @@ final class FeatureSteps {
     private static final Duration AWAITING = Duration.ofMinutes(30);
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private static final Set<Part> WITHOUT_IMPORTS =
+            Set.of(Part.SECRETS, Part.ACCOUNTS, Part.REPAIR, Part.KEYS, Part.REWIND, Part.INIT);
+
     private interface Condition {
         boolean holds() throws IOException, InterruptedException;
     }
@@ -63,10 +66,7 @@ final class FeatureSteps {
         }
         cluster.nodes().startAll();
         await(cluster::connect);
-        if (!Set.of(Part.SECRETS, Part.ACCOUNTS, Part.REPAIR, Part.KEYS, Part.REWIND, Part.INIT)
-                .containsAll(parts)) {
-            imports();
-        }
+        if (!WITHOUT_IMPORTS.containsAll(parts)) imports();
         if (wants(Part.EXPORT)) exports();
         if (wants(Part.ACCOUNTS, Part.REPAIR, Part.INSPECT)) java("open 100 accounts", open());
         if (wants(Part.ACCOUNTS)) accounts();
@@ -91,11 +91,7 @@ final class FeatureSteps {
         if (wants(Part.TABLE)) refusedRows(database);
         if (wants(Part.INSPECT)) views();
         if (wants(Part.ERASE)) erasures();
-        if (wants(Part.PURGE)) {
-            java("purge", "purge");
-            command("purge", "purge");
-            time("purge", HTTP, () -> streamed("/v1/purge", ""));
-        }
+        if (wants(Part.PURGE)) purges();
         if (wants(Part.FREEZE)) freezes();
         if (wants(Part.BACKUP, Part.RESTORE, Part.INIT, Part.REWRITE)) backups();
         if (wants(Part.RESTORE, Part.INIT, Part.REWRITE)) restores();
@@ -122,16 +118,17 @@ final class FeatureSteps {
         List<String> lines = Files.readAllLines(file);
         java("import", "import " + input.entities() + " 1");
         command("import", "import plain values.jsonl");
-        time(
-                "import",
-                HTTP,
-                () -> {
-                    for (int from = 0; from < lines.size(); from += IMPORTED_LINES) {
-                        int to = Math.min(lines.size(), from + IMPORTED_LINES);
-                        String body = String.join("\n", lines.subList(from, to));
-                        cluster.http("POST", "/v1/entities/kept?timeout=30s", body);
-                    }
-                });
+        time("import", HTTP, () -> importLines(lines));
+    }
+
+    /** A node may respond before it has taken all lines of a request. */
+    private void importLines(List<String> lines) throws IOException, InterruptedException {
+        for (int from = 0; from < lines.size(); ) {
+            int to = Math.min(lines.size(), from + IMPORTED_LINES);
+            String body = String.join("\n", lines.subList(from, to));
+            String counts = cluster.http("POST", "/v1/entities/kept?timeout=30s", body);
+            from += JSON.readTree(counts).get("lines").asInt();
+        }
     }
 
     private void exports() throws IOException, InterruptedException, SQLException {
@@ -279,6 +276,18 @@ final class FeatureSteps {
         java("erase", "erase 0 " + keys);
         command("erase", "erase value --jsonl --file erased.jsonl");
         time("erase", HTTP, () -> streamed("/v1/erase", body));
+    }
+
+    private void purges() throws IOException, InterruptedException, SQLException {
+        java("purge", "purge");
+        command("purge", "purge");
+        time("purge", HTTP, () -> streamed("/v1/purge", ""));
+        // The other purges find a journal that is nearly empty, which that of a service is not.
+        for (int n = 0; n < 100; n++) {
+            write("put 1 " + String.valueOf(n % 10).repeat(100_000));
+            TimeUnit.MILLISECONDS.sleep(200);
+        }
+        java("purge after 20 s with 10 MB of writes", "purge");
     }
 
     private void streamed(String path, String body) throws IOException, InterruptedException {
