@@ -45,7 +45,7 @@ final class FeatureSteps {
             Set.of(Part.SECRETS, Part.ACCOUNTS, Part.REPAIR, Part.KEYS, Part.REWIND, Part.INIT);
 
     private interface Condition {
-        boolean holds() throws IOException, InterruptedException;
+        boolean holds() throws IOException, SQLException;
     }
 
     private final FeatureCluster cluster;
@@ -87,8 +87,7 @@ final class FeatureSteps {
 
     private void beside(Database database) throws IOException, InterruptedException, SQLException {
         boolean hasTable = wants(Part.TABLE, Part.INSPECT, Part.ERASE);
-        if (hasTable) time("refill a table", JAVA, () -> refill(database));
-        if (wants(Part.TABLE)) refusedRows(database);
+        if (hasTable) table(database);
         if (wants(Part.INSPECT)) views();
         if (wants(Part.ERASE)) erasures();
         if (wants(Part.PURGE)) purges();
@@ -221,16 +220,11 @@ final class FeatureSteps {
                 });
     }
 
-    private void refill(Database database) throws IOException, InterruptedException {
-        String table = String.join(" ", database.jdbcUrl(), database.user(), database.password());
-        cluster.nodes().askAll("table " + table);
-        await(() -> cluster.java("filled").get(0).equals("true"));
-    }
-
-    private void refusedRows(Database database)
-            throws IOException, InterruptedException, SQLException {
+    private void table(Database database) throws IOException, InterruptedException, SQLException {
         try (Connection sql = database.connect(Duration.ofMinutes(1));
                 Statement statement = sql.createStatement()) {
+            time("refill a table", JAVA, () -> refill(database, statement));
+            if (!wants(Part.TABLE)) return;
             statement.execute(
                     "ALTER TABLE states ADD CONSTRAINT good CHECK (state->>'value' <> 'bad')");
             time("set refused rows aside", JAVA, () -> putAndAwait("bad", input.keys()));
@@ -238,7 +232,17 @@ final class FeatureSteps {
         }
     }
 
-    private void putAndAwait(String value, int refused) throws IOException, InterruptedException {
+    private void refill(Database database, Statement sql)
+            throws IOException, InterruptedException, SQLException {
+        String table = String.join(" ", database.jdbcUrl(), database.user(), database.password());
+        cluster.nodes().askAll("table " + table);
+        await(() -> Reports.number(sql, "SELECT count(to_regclass('states'))") == 1);
+        await(() -> cluster.java("filled").get(0).equals("true"));
+        require(Reports.number(sql, "SELECT count(*) FROM states"), input.entities(), "rows");
+    }
+
+    private void putAndAwait(String value, int refused)
+            throws IOException, InterruptedException, SQLException {
         write("put " + input.keys() + " " + value);
         await(() -> number("refused") == refused);
     }
@@ -386,7 +390,8 @@ final class FeatureSteps {
     }
 
     /** Polls less often as time passes, so that the polls cost little. */
-    private static void await(Condition condition) throws IOException, InterruptedException {
+    private static void await(Condition condition)
+            throws IOException, InterruptedException, SQLException {
         long startNanos = System.nanoTime();
         while (!condition.holds()) {
             long nanos = System.nanoTime() - startNanos;

@@ -328,7 +328,7 @@ public final class Reports {
         print("  %d warnings about the heap", count);
     }
 
-    private static long number(Statement statement, String query) throws SQLException {
+    static long number(Statement statement, String query) throws SQLException {
         try (ResultSet row = statement.executeQuery(query)) {
             row.next();
             return row.getLong(1);
