@@ -17,7 +17,7 @@ public final class Transfer
     /** A larger amount needs an approval. */
     public static final long LIMIT_CENTS = 50_000;
 
-    /** How long a finished transfer answers retries, before it deletes itself. */
+    /** How long a finished transfer keeps its result. Its idempotency key lasts for a day. */
     public static final Duration RETENTION = Duration.ofMinutes(15);
 
     public enum Status {
@@ -31,8 +31,8 @@ public final class Transfer
     }
 
     public record State(Start order, Instant deadline, Status status, String failure) {
-        public boolean finished() {
-            return status == Status.DONE || status == Status.FAILED;
+        public boolean inProgress() {
+            return status != Status.UNKNOWN && status != Status.DONE && status != Status.FAILED;
         }
     }
 
@@ -98,7 +98,7 @@ public final class Transfer
     }
 
     private Decision<Event, Status> start(State s, Instant now, Start order) {
-        if (order.equals(s.order())) return Decision.reply(s.status()); // A retry.
+        // A retry does not get here, because its idempotency key has the first reply.
         if (s.order() != null) throw new IllegalArgumentException("another transfer has this id");
         if (order.cents() < 1) throw new IllegalArgumentException("the amount must be positive");
         return send(new Account.Debit(order.from(), order.cents(), order.id()))

@@ -12,22 +12,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.URLDecoder;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
  * The page and its requests.
  *
- * @param operators this node's server for operators, which has the grid of partitions
+ * @param operators this node's server for operators, which has the partitions and the inspector
  */
 record Web(
         EntityClient<Account.State, Account.Command, Boolean> accounts,
@@ -47,7 +44,7 @@ record Web(
 
     private void respond(HttpExchange exchange) throws IOException {
         try {
-            Map<String, String> form = form(exchange);
+            Form form = Form.read(exchange.getRequestBody());
             switch (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath()) {
                 case "GET /" ->
                         send(exchange, "text/html", Web.class.getResourceAsStream("/index.html"));
@@ -56,30 +53,45 @@ record Web(
                                 exchange,
                                 "application/json",
                                 operators.resolve("/v1/partitions").toURL().openStream());
+                case "GET /operators" -> {
+                    exchange.getResponseHeaders().set("Location", operators + "/");
+                    send(exchange, 302, "text/plain", "see " + operators);
+                }
                 case "GET /total" -> sendSum(exchange, demoAccounts());
                 case "GET /report" -> send(exchange, 200, "application/json", reports.report());
                 case "POST /accounts" -> list(exchange, form);
-                case "POST /statement" -> statement(exchange, name(form, "account"));
-                case "POST /balance" -> balance(exchange, name(form, "account"));
-                case "POST /open" -> open(exchange, name(form, "account"));
-                case "POST /transfer" -> transfer(exchange, order(form));
-                case "POST /approve" -> approve(exchange, name(form, "id"));
+                case "POST /statement" -> statement(exchange, form.key("account"));
+                case "POST /balance" -> balance(exchange, form.key("account"));
+                case "POST /open" -> open(exchange, form.key("account"));
+                case "POST /transfer" -> transfer(exchange, form);
+                case "POST /approve" -> approve(exchange, form.key("id"));
                 default -> send(exchange, 404, "text/plain", "there is no such page");
             }
         } catch (NotDone e) {
             send(exchange, status(e.outcome()), "text/plain", e.getMessage());
         } catch (SQLException e) {
             send(exchange, 503, "text/plain", "the reports are not available: " + e.getMessage());
-        } catch (IllegalArgumentException e) {
-            send(exchange, 400, "text/plain", "invalid request: " + e.getMessage());
+        } catch (Form.Invalid e) {
+            send(exchange, 400, "text/plain", e.getMessage());
         }
     }
 
-    /** Responds with the final result, which a retry with the same id gets too, from any node. */
-    private void transfer(HttpExchange exchange, Transfer.Start order) throws IOException {
-        var result = done(transfers.submitAndAwait(order, RESULT_WITHIN, Transfer.State::finished));
-        if (result.status() == Transfer.Status.DONE) send(exchange, 200, "text/plain", "done");
-        else send(exchange, 409, "text/plain", result.failure());
+    /**
+     * The caller chooses the id, which is also the idempotency key. So a repeated request starts
+     * nothing, at any node, and also after the transfer has deleted itself.
+     */
+    private void transfer(HttpExchange exchange, Form form) throws IOException {
+        Transfer.Start order = order(form);
+        boolean untilHeld = form.text("until").equals("held");
+        Predicate<Transfer.State> settled =
+                s -> !s.inProgress() || (untilHeld && s.status() == Transfer.Status.HELD);
+        var result = done(transfers.submitAndAwait(order, order.id(), RESULT_WITHIN, settled));
+        switch (result.status()) {
+            case DONE -> send(exchange, 200, "text/plain", "done");
+            case HELD -> send(exchange, 202, "text/plain", "held");
+            case FAILED -> send(exchange, 409, "text/plain", result.failure());
+            default -> send(exchange, 410, "text/plain", "finished earlier: see the statement");
+        }
     }
 
     private void approve(HttpExchange exchange, String id) throws IOException {
@@ -101,9 +113,8 @@ record Web(
         else send(exchange, 409, "text/plain", "there is no such account");
     }
 
-    private void list(HttpExchange exchange, Map<String, String> form)
-            throws IOException, SQLException {
-        String after = form.getOrDefault("after", "").isEmpty() ? "" : name(form, "after");
+    private void list(HttpExchange exchange, Form form) throws IOException, SQLException {
+        String after = form.text("after").isEmpty() ? "" : form.key("after");
         send(exchange, 200, "application/json", reports.accounts(after));
     }
 
@@ -125,21 +136,14 @@ record Web(
         return reads.stream().map(Web::done).flatMap(Optional::stream).toList();
     }
 
-    private static Transfer.Start order(Map<String, String> form) {
-        int seconds = Integer.parseInt(form.getOrDefault("seconds", "20"));
-        if (seconds < 1) throw new IllegalArgumentException("seconds must be positive");
+    private static Transfer.Start order(Form form) {
+        long seconds = form.text("seconds").isEmpty() ? 20 : form.number("seconds", 3_600);
         return new Transfer.Start(
-                form.containsKey("id") ? name(form, "id") : UUID.randomUUID().toString(),
-                name(form, "account"),
-                name(form, "to"),
-                Long.parseLong(form.getOrDefault("cents", "")),
+                form.key("id"),
+                form.key("account"),
+                form.key("to"),
+                form.number("cents", 1_000_000_000),
                 Duration.ofSeconds(seconds));
-    }
-
-    private static String name(Map<String, String> form, String field) {
-        String name = form.getOrDefault(field, "");
-        if (name.matches("[\\p{L}\\p{N} .'-]{1,40}")) return name;
-        throw new IllegalArgumentException(field + " must be 1 to 40 letters or digits");
     }
 
     private static <T> T done(CompletionStage<Outcome<T>> request) {
@@ -149,16 +153,6 @@ record Web(
     private static int status(Outcome<?> outcome) {
         if (!(outcome instanceof Outcome.Rejected<?> rejected)) return 504;
         return rejected.rejection() instanceof Rejection.Failed ? 409 : 503;
-    }
-
-    private static Map<String, String> form(HttpExchange exchange) throws IOException {
-        Map<String, String> form = new HashMap<>();
-        for (String field :
-                new String(exchange.getRequestBody().readNBytes(4_096), UTF_8).split("&", -1)) {
-            String[] parts = field.split("=", 2);
-            if (parts.length == 2) form.put(parts[0], URLDecoder.decode(parts[1], UTF_8));
-        }
-        return form;
     }
 
     private static void sendSum(HttpExchange exchange, List<Account.State> all) throws IOException {

@@ -35,7 +35,7 @@ class BankTest {
         start("bob", 10);
         bank.deliverAll();
 
-        assertEquals(Status.DONE, start("bob", 10));
+        start("bob", 10);
         assertDone(10);
     }
 
@@ -92,13 +92,16 @@ class BankTest {
     }
 
     @Test
-    void aFinishedTransferDeletesItself() {
+    void aFinishedTransferDeletesItselfAndALaterRetryPaysNothing() {
         start("bob", 10);
         assertDone(10);
 
         bank.advance(Transfer.RETENTION);
+        start("bob", 10);
+        bank.deliverAll();
 
         assertEquals(Map.of(), bank.states(Transfer.class));
+        assertEquals(GIFT_CENTS - 10, bank.state(Account.class, "ann").cents());
     }
 
     @Test
@@ -134,8 +137,9 @@ class BankTest {
         };
     }
 
-    private Status start(String to, long cents) {
-        return bank.submit(Transfer.class, new Start("t1", "ann", to, cents, WITHIN));
+    /** The id is also the idempotency key, as in {@link Web}. */
+    private void start(String to, long cents) {
+        bank.submit(Transfer.class, new Start("t1", "ann", to, cents, WITHIN), "t1");
     }
 
     private void assertDone(long cents) {

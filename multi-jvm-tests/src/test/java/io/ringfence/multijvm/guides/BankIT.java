@@ -78,8 +78,20 @@ class BankIT {
         assertRefunded(EXPIRES_AFTER_THE_KILL);
         assertThat(transfer(1, new Order(1, 8, 3_600)))
                 .startsWith("409")
-                .contains("another transfer has this id");
+                .contains("the idempotency key was already used for another command");
         assertTotalAfter(35);
+        assertInvalidRequestsAreExplained();
+    }
+
+    private void assertInvalidRequestsAreExplained() {
+        assertThat(bank.post(1, "/transfer", "id=t&account=a1&to=a2&cents=100.0"))
+                .isEqualTo("400 'cents' must be a whole number from 1 to 1000000000");
+        assertThat(bank.post(1, "/transfer", "account=a1&to=a2&cents=1"))
+                .isEqualTo("400 'id' must have 1 to 100 printable characters");
+        assertThat(bank.post(1, "/open", "account=100%"))
+                .isEqualTo("400 'account' must be URL-encoded: write % as %25");
+        assertThat(bank.post(1, "/open", "account=" + "x".repeat(5_000)))
+                .isEqualTo("400 the request is too long");
     }
 
     @Test

@@ -254,6 +254,10 @@ final class BankProcesses implements AutoCloseable {
         }
     }
 
+    String pageUrl() {
+        return url(1, "/");
+    }
+
     private String url(int offset, String path) {
         return "http://127.0.0.1:" + (base + offset) + path;
     }
