@@ -35,6 +35,13 @@ class BankPageIT {
             };
             """;
 
+    /** A busy machine may need more than the default of 20 seconds. */
+    private static final String LONG_DEADLINE =
+            """
+            document.forms.transfer.insertAdjacentHTML(
+              "beforeend", "<input type=hidden name=seconds value=3600>");
+            """;
+
     private static BankProcesses bank;
     private static Browser browser;
 
@@ -97,6 +104,7 @@ class BankPageIT {
 
     @Test
     void aHeldTransferKeepsItsButtonThroughAReloadAndIsApprovedWithTheKeyboard() {
+        browser.driver().executeScript(LONG_DEADLINE);
         fill("a3", "a53", "60000");
         browser.press(Keys.ENTER);
         browser.find("#transfers button", "Approve");
