@@ -84,24 +84,7 @@
         <dependency>
             <groupId>org.seleniumhq.selenium</groupId>
             <artifactId>selenium-chrome-driver</artifactId>
-            <version>${selenium.version}</version>
             <scope>test</scope>
-            <exclusions>
-                <!-- It would download drivers and browsers, and report its use. -->
-                <exclusion>
-                    <groupId>org.seleniumhq.selenium</groupId>
-                    <artifactId>selenium-manager</artifactId>
-                </exclusion>
-                <!-- These two serve only remote grids. -->
-                <exclusion>
-                    <groupId>io.opentelemetry</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>net.bytebuddy</groupId>
-                    <artifactId>byte-buddy</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
     </dependencies>
 

@@ -1,7 +1,6 @@
 package io.ringfence.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,13 +96,11 @@ class EventSourcesHttpTest {
     @Test
     @Tag("ci")
     void aRejectedBrowserGetsItsWatchLater() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program).as("in Chromium: apt-get install chromium").isPresent();
         // A watch gives up its place for a moment at each keep-alive.
         Config few =
                 ConfigFactory.parseString("ringfence { requests = 3, http.keep-alive = 10 s }");
         try (HttpGroup group = new HttpGroup(HttpListening.at("127.0.0.1", 0), few);
-                Chromium browser = Chromium.start(program.orElseThrow())) {
+                Browser browser = Browser.start()) {
             group.goesUp();
             assertThat(group.put("/v1/registry/k?timeout=30s", "x").status()).isEqualTo(200);
             browser.open("http://127.0.0.1:" + group.port() + "/metrics");

@@ -1,7 +1,6 @@
 package io.ringfence.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
@@ -15,7 +14,6 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -44,18 +42,13 @@ class StatusPageTest {
     private static final String SERVES =
             "document.querySelector(\"#health\")?.dataset.state == \"healthy\"";
 
-    private static Chromium browser;
+    private static Browser browser;
 
     private CannedNode node;
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program)
-                .as("the status page is tested in Chromium: apt-get install chromium")
-                .isPresent();
-        browser = Chromium.start(program.orElseThrow());
-        Files.createDirectories(PICTURES);
+        browser = Browser.start();
     }
 
     @AfterAll
@@ -74,7 +67,7 @@ class StatusPageTest {
 
     private void open(List<ReplicaStatus> replicas) throws IOException {
         node = new CannedNode(replicas);
-        browser.setViewport(1280, 1200, "light");
+        browser.resize(1280, 1200);
         browser.open(node.url());
         browser.await(SHOWN);
     }
@@ -82,16 +75,18 @@ class StatusPageTest {
     private static void paint(String name) throws IOException {
         boolean pictures = System.getProperty("pictures") != null;
         for (String scheme : pictures ? List.of("light", "dark") : List.of("light")) {
+            browser.prefer(scheme);
             for (int width : List.of(1280, 390)) {
-                browser.setViewport(width, 900, scheme);
+                browser.resize(width, 900);
                 Path file = PICTURES.resolve(name + "-" + scheme + "-" + width + ".png");
-                if (pictures) Files.write(file, browser.screenshot());
+                if (pictures) browser.screenshot(file);
                 assertThat(Integer.parseInt(browser.eval("document.body.scrollWidth")))
                         .as("nothing sticks out of %s", file)
                         .isLessThanOrEqualTo(width);
             }
         }
-        browser.setViewport(1280, 1200, "light");
+        browser.resize(1280, 1200);
+        browser.prefer("light");
     }
 
     private void openHealthy() throws IOException {

@@ -5,7 +5,6 @@ import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static io.ringfence.app.internal.support.NodeCalls.escaped;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,7 +22,7 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
-import io.ringfence.http.Chromium;
+import io.ringfence.http.Browser;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.PromQuery;
 import io.ringfence.internal.ReplicaFiles;
@@ -582,14 +581,12 @@ class EntityInspectorTest {
     @Tag("ci")
     @org.junit.jupiter.api.Order(SNAPSHOTS + 1)
     void thePageShowsATimelineThatIsOlderThanTwoSnapshots() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program).as("this test needs Chromium").isPresent();
         awaitTable();
         for (int i = 0; i < 2; i++) {
             done(partitions(0).mark(Partition.of("order/" + ODD, 3), TIMEOUT));
         }
         await(() -> assertThat(entity("order", ODD).path("items")).isEmpty());
-        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+        try (Browser browser = Browser.start()) {
             browser.open(SERVERS.get(1).urlAt("127.0.0.1") + "/");
             browser.await("document.querySelector('#entity-kind option')");
             browser.eval("document.querySelector('#entity-key').value = " + JSON.valueToTree(ODD));
@@ -614,9 +611,7 @@ class EntityInspectorTest {
     @Test
     @Tag("ci")
     void thePageLeadsFromAPrefixToAnEntityAndAlongItsMessage() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program).as("this test needs Chromium").isPresent();
-        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+        try (Browser browser = Browser.start()) {
             browser.open(SERVERS.get(1).urlAt("127.0.0.1") + "/");
             browser.await("document.querySelector('#entity-kind option')");
             browser.eval("document.querySelector('#entity-key').value = 'a/b ~'");

@@ -2,7 +2,6 @@ package io.ringfence.app.command;
 
 import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,7 +14,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.app.internal.support.Exit;
-import io.ringfence.http.Chromium;
+import io.ringfence.http.Browser;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
@@ -269,9 +268,7 @@ class InspectorTest {
     @Test
     @Tag("ci")
     void textAndNumbersAreUnchangedOnThePage() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program).as("this test needs Chromium").isPresent();
-        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+        try (Browser browser = Browser.start()) {
             browser.open("http://127.0.0.1:" + http.port() + "/");
             browser.await("document.querySelector('#views a')");
 

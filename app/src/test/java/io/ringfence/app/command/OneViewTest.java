@@ -5,7 +5,6 @@ import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.app.command.LedgerScene.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import akka.actor.ActorRef;
 import akka.actor.PoisonPill;
@@ -21,7 +20,7 @@ import io.ringfence.PartitionStatus;
 import io.ringfence.TestMember;
 import io.ringfence.api.Outcome;
 import io.ringfence.app.internal.support.Exit;
-import io.ringfence.http.Chromium;
+import io.ringfence.http.Browser;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.internal.partition.Row;
@@ -30,7 +29,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -332,13 +330,13 @@ class OneViewTest {
     }
 
     /** Waits until the element shows that text, and returns all its text. */
-    private static String awaitText(Chromium browser, String id, String text) {
+    private static String awaitText(Browser browser, String id, String text) {
         String shown = "document.getElementById('" + id + "')?.innerText";
         browser.await(shown + "?.includes('" + text + "')");
         return browser.eval(shown);
     }
 
-    private static void click(Chromium browser, String label) {
+    private static void click(Browser browser, String label) {
         String button =
                 "[...document.querySelectorAll('button, a')].find(b => b.innerText == '"
                         + label
@@ -349,9 +347,7 @@ class OneViewTest {
 
     @Test
     void thePageNamesAndMendsTheOutboxesOfAPartitionOnOtherNodes() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program).as("this test needs Chromium").isPresent();
-        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+        try (Browser browser = Browser.start()) {
             browser.open(scene.url("r1") + "/");
             scene.stopReports();
             scene.giveUpMails(far, far, far, near);
@@ -386,7 +382,7 @@ class OneViewTest {
         }
     }
 
-    private void assertThePageFollowsAnOrder(Chromium browser) {
+    private void assertThePageFollowsAnOrder(Browser browser) {
         transfer("order-19-", far, near);
         awaitFound("order-19", 2);
         click(browser, "Entries");

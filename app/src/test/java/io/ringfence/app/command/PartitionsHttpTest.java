@@ -2,14 +2,13 @@ package io.ringfence.app.command;
 
 import static io.ringfence.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.LedgerHosts;
 import io.ringfence.api.internal.Internals;
 import io.ringfence.app.internal.support.Exit;
-import io.ringfence.http.Chromium;
+import io.ringfence.http.Browser;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.PromQuery;
@@ -125,9 +124,7 @@ class PartitionsHttpTest {
 
     @Test
     void thePageShowsTheGridAndFindsThePartitionOfAKey() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program).as("this test needs Chromium").isPresent();
-        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+        try (Browser browser = Browser.start()) {
             browser.open(http.urlAt("127.0.0.1") + "/");
             browser.await("document.querySelector('#token:not([hidden])')");
             enter(browser, "#token", "viewer");
@@ -143,7 +140,7 @@ class PartitionsHttpTest {
         }
     }
 
-    private static void enter(Chromium browser, String form, String text) {
+    private static void enter(Browser browser, String form, String text) {
         browser.eval("document.querySelector('%s input').value = '%s'".formatted(form, text));
         browser.eval("document.querySelector('%s').requestSubmit()".formatted(form));
     }

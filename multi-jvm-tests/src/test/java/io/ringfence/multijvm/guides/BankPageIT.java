@@ -3,7 +3,7 @@ package io.ringfence.multijvm.guides;
 import static io.ringfence.multijvm.guides.BankProcesses.sum;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.Browser;
+import io.ringfence.http.Browser;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

@@ -1,10 +1,9 @@
 package io.ringfence.multijvm.guides;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.http.Chromium;
+import io.ringfence.http.Browser;
 import io.ringfence.multijvm.guides.SpringNode.Response;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.BuildsAhead;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -152,8 +150,6 @@ class SpringExampleIT {
     @Test
     @Order(1)
     void inABrowserAnOperatorFindsTheEntryOfAFailedJobAndRetriesItsDeadLetter() throws Exception {
-        Optional<Path> program = Chromium.executable();
-        assumeThat(program).as("this test needs Chromium").isPresent();
         SpringNode node = NODES.get(nodeThatIs("follower"));
         receiver.answer("invoice-17", 404);
         node.done("PUT /jobs/invoice-17?payload=render");
@@ -161,8 +157,7 @@ class SpringExampleIT {
             node.done(finish(node.done("POST /claims?worker=worker-" + i), "fail"));
         }
 
-        try (Chromium browser = Chromium.start(program.orElseThrow())) {
-            browser.setViewport(1_200, 800, "light");
+        try (Browser browser = Browser.start()) {
             browser.open(node.page());
             browser.await("document.body?.innerText.includes('has 1 dead letter')");
             browser.eval("document.querySelector('#search-text').value = 'invoice-17 failed'");
@@ -170,13 +165,12 @@ class SpringExampleIT {
             browser.await("document.querySelector('#inspected').innerText.startsWith('Found 3 ')");
             assertThat(browser.eval("document.querySelector('#items tbody tr').textContent"))
                     .containsSubsequence("Fail", "Finished", "FAILED", "disk full");
-            Files.write(PROJECT.resolve("entries.png"), browser.screenshot("#inspector"));
 
             browser.eval(
                     "[...document.querySelectorAll('#views a')].find(b => b.innerText == 'Dead"
                             + " letters of webhook').click()");
             browser.await("document.querySelector('#items').innerText.includes('404')");
-            Files.write(PROJECT.resolve("dead-letters.png"), browser.screenshot("#inspector"));
+
             receiver.answer("invoice-17", 204);
             browser.eval("document.querySelector('#items [aria-label^=Retry]').click()");
             browser.await("document.querySelector('#inspected').innerText.startsWith('Retried')");

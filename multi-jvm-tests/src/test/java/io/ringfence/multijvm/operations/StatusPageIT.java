@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
+import io.ringfence.http.Browser;
 import io.ringfence.http.OperatorHttp;
-import io.ringfence.multijvm.harness.Browser;
 import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.nio.file.Files;

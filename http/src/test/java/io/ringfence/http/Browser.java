@@ -1,8 +1,9 @@
-package io.ringfence.multijvm.harness;
+package io.ringfence.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.ringfence.http.Chromium;
+import io.ringfence.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -64,12 +66,8 @@ public final class Browser implements AutoCloseable {
 
     /** Starts a browser of 1,200 by 800 pixels. Skips the test if none is installed. */
     public static Browser start() throws IOException {
-        Optional<Path> chromium = Chromium.executable();
-        Optional<Path> chromedriver =
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .map(directory -> Path.of(directory, "chromedriver"))
-                        .filter(Files::isExecutable)
-                        .findFirst();
+        Optional<Path> chromium = onPath("chromium", "chromium-browser", "google-chrome");
+        Optional<Path> chromedriver = onPath("chromedriver");
         assumeThat(chromium).as("this test needs Chromium").isPresent();
         assumeThat(chromedriver).as("this test needs chromedriver").isPresent();
         ChromeDriverService service =
@@ -88,6 +86,13 @@ public final class Browser implements AutoCloseable {
             service.stop();
             throw e;
         }
+    }
+
+    private static Optional<Path> onPath(String... names) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .flatMap(directory -> Stream.of(names).map(name -> Path.of(directory, name)))
+                .filter(Files::isExecutable)
+                .findFirst();
     }
 
     private static ChromeOptions options(Path chromium) {
@@ -121,6 +126,12 @@ public final class Browser implements AutoCloseable {
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
+    /** Prefers the colour scheme "light" or "dark". */
+    public void prefer(String scheme) {
+        Map<String, String> feature = Map.of("name", "prefers-color-scheme", "value", scheme);
+        driver.devTools("Emulation.setEmulatedMedia", Map.of("features", List.of(feature)));
+    }
+
     public void open(String url) {
         driver.get(url);
     }
@@ -138,13 +149,11 @@ public final class Browser implements AutoCloseable {
     public WebElement find(String selector, String text) {
         String script = "return " + VISIBLE + ".find(e => " + TEXT + ".includes(arguments[1]))";
         WebElement[] found = {null};
-        Await.until(
+        until(
                 "the page shows " + selector + " with '" + text + "'",
-                TIMEOUT,
                 () ->
                         (found[0] = (WebElement) driver.executeScript(script, selector, text))
-                                != null,
-                this::situation);
+                                != null);
         return found[0];
     }
 
@@ -186,11 +195,15 @@ public final class Browser implements AutoCloseable {
 
     /** Waits until a JavaScript expression is true. */
     public void await(String condition) {
-        Await.until(
-                condition,
-                TIMEOUT,
-                () -> eval("Boolean(" + condition + ")").equals("true"),
-                this::situation);
+        until(condition, () -> eval("Boolean(" + condition + ")").equals("true"));
+    }
+
+    private void until(String claim, BooleanSupplier condition) {
+        try {
+            Eventually.await(() -> assertThat(condition.getAsBoolean()).isTrue());
+        } catch (AssertionError e) {
+            throw new AssertionError("not in time: " + claim + "\n" + situation(), e);
+        }
     }
 
     /** Exceptions and console errors since the last call, except those of failed requests. */
