@@ -150,14 +150,14 @@ class SpringExampleIT {
     @Test
     @Order(1)
     void inABrowserAnOperatorFindsTheEntryOfAFailedJobAndRetriesItsDeadLetter() throws Exception {
-        SpringNode node = NODES.get(nodeThatIs("follower"));
-        receiver.answer("invoice-17", 404);
-        node.done("PUT /jobs/invoice-17?payload=render");
-        for (int i = 0; i < 3; i++) {
-            node.done(finish(node.done("POST /claims?worker=worker-" + i), "fail"));
-        }
-
         try (Browser browser = Browser.start()) {
+            SpringNode node = NODES.get(nodeThatIs("follower"));
+            receiver.answer("invoice-17", 404);
+            node.done("PUT /jobs/invoice-17?payload=render");
+            for (int i = 0; i < 3; i++) {
+                node.done(finish(node.done("POST /claims?worker=worker-" + i), "fail"));
+            }
+
             browser.open(node.page());
             browser.await("document.body?.innerText.includes('has 1 dead letter')");
             browser.eval("document.querySelector('#search-text').value = 'invoice-17 failed'");
@@ -170,7 +170,6 @@ class SpringExampleIT {
                     "[...document.querySelectorAll('#views a')].find(b => b.innerText == 'Dead"
                             + " letters of webhook').click()");
             browser.await("document.querySelector('#items').innerText.includes('404')");
-
             receiver.answer("invoice-17", 204);
             browser.eval("document.querySelector('#items [aria-label^=Retry]').click()");
             browser.await("document.querySelector('#inspected').innerText.startsWith('Retried')");
