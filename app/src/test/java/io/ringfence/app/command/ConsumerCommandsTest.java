@@ -214,6 +214,27 @@ class ConsumerCommandsTest {
                                 .doesNotContain("mails"));
     }
 
+    /** As after a restore, another group has written the position. */
+    @Test
+    @Order(5)
+    void aRewindWaitsUntilAForeignPositionIsAccepted() {
+        model.execute("UPDATE ringfence_outbox_position SET epoch = 7 WHERE name LIKE '%/owner'");
+        run("new-epoch");
+        await(
+                () ->
+                        assertThat(run("outbox list").lines())
+                                .filteredOn(line -> line.contains("written by another group"))
+                                .hasSize(2));
+
+        assertThat(rejected("outbox rewind report --to oldest"))
+                .contains("outbox accept report, and rewind again");
+        run("outbox accept report");
+        run("outbox rewind report --to oldest");
+        model.execute("DELETE FROM report");
+        run("outbox accept report");
+        awaitReport(keys());
+    }
+
     private static String run(String line) {
         Terminal terminal = new Terminal();
         assertThat(terminal.run(http.port(), line.split(" "))).as(terminal::err).isEqualTo(Exit.OK);

@@ -9,7 +9,6 @@ import io.ringfence.internal.replica.delivery.DeliveryRun;
 import io.ringfence.internal.replica.entity.levels.FeedRecord;
 import io.ringfence.internal.replica.feed.FeedReader;
 import io.ringfence.internal.replica.feed.FeedTimes;
-import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.internal.codec.EffectsCodec;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
@@ -35,6 +34,9 @@ import java.util.concurrent.TimeUnit;
 public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline end) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** A rewind cannot fence such a position, because a copy must not write to that read model. */
+    private static final List<String> OF_ANOTHER_GROUP = List.of("restored", "foreign");
 
     /**
      * @param found whether the partition had such a consumer
@@ -72,6 +74,13 @@ public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline e
                     "the node %s has no consumer %s: only an outbox with fromOldest or fromNow"
                             + " can be rewound";
             return invalid(why.formatted(shared().replica(), name));
+        }
+        if (hasStopped(OF_ANOTHER_GROUP)) {
+            String why =
+                    "%1$s has stopped at a position from another group, or from before a restore."
+                        + " If its read model belongs to this group, run ringfence outbox accept"
+                        + " %1$s, and rewind again";
+            return invalid(why.formatted(name));
         }
         return run(reader -> rewind(subscribed(reader), timeMillis));
     }
@@ -111,16 +120,17 @@ public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline e
 
     private boolean awaitStop() throws InterruptedException {
         while (!end.isOver()) {
-            var now = replica.handle().outboxes(end.left()).toCompletableFuture().join();
-            if (now.orElseGet(failed -> List.of()).stream().anyMatch(this::hasStopped)) return true;
+            if (hasStopped(List.of(DeliveryRun.REWOUND))) return true;
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
         }
         return false;
     }
 
-    private boolean hasStopped(OutboxStatus outbox) {
-        return outbox.name().equals(name)
-                && outbox.stopped().equals(Optional.of(DeliveryRun.REWOUND));
+    private boolean hasStopped(List<String> causes) {
+        var now = replica.handle().outboxes(end.left()).toCompletableFuture().join();
+        return now.orElseGet(failed -> List.of()).stream()
+                .filter(outbox -> outbox.name().equals(name))
+                .anyMatch(outbox -> outbox.stopped().filter(causes::contains).isPresent());
     }
 
     /** For {@code kept.KIND}, shortens the retention to that of the leader's release. */
