@@ -1,10 +1,14 @@
 package io.ringfence.multijvm.orders;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.StreamSupport;
 
 /**
  * The consumer that writes each event of an order to a read model, with its outages and rewinds.
@@ -58,14 +62,22 @@ final class Ledger {
                 () -> nodes.cluster.await("the consumer has caught up", () -> sum("events") == 0));
     }
 
-    /** A field of its status in all partitions, or -1 if one of them does not respond. */
     private long sum(String field) {
-        JsonNode status = nodes.gateway().get("/v1/outboxes");
-        if (!status.has("outboxes") || !status.path("unanswered").isEmpty()) return -1;
-        return StreamSupport.stream(status.get("outboxes").spliterator(), false)
-                .filter(outbox -> outbox.get("name").asText().equals(NAME))
-                .mapToLong(outbox -> outbox.required(field).asLong())
-                .sum();
+        return statuses().stream().mapToLong(status -> status.required(field).asLong()).sum();
+    }
+
+    /** Waits until all partitions respond. */
+    private List<JsonNode> statuses() {
+        List<JsonNode> found = new ArrayList<>();
+        nodes.cluster.await(
+                "all partitions list their outboxes",
+                () -> {
+                    JsonNode list = nodes.gateway().get("/v1/outboxes");
+                    if (!list.has("outboxes") || !list.path("unanswered").isEmpty()) return false;
+                    list.get("outboxes").forEach(found::add);
+                    return true;
+                });
+        return found.stream().filter(status -> status.get("name").asText().equals(NAME)).toList();
     }
 
     /** To the oldest event, or to the time of a delivered one. */
@@ -80,6 +92,21 @@ final class Ledger {
 
     String rebuild() {
         return rewind("oldest", 0);
+    }
+
+    /** The read model has events that the group has lost. The first rewind says what to do. */
+    void rebuildAfterRestore() {
+        nodes.cluster.await(
+                "the consumer has stopped in all partitions",
+                () ->
+                        statuses().stream().filter(s -> s.hasNonNull("stopped")).count()
+                                == nodes.partitions());
+        NodeProcess first = nodes.launch("outbox", "rewind", NAME, "--to=oldest");
+        assertThat(first.exitCode(TestCluster.FORMING)).isNotZero();
+        assertThat(first.output() + " " + first.errorOutput())
+                .contains("accept ledger, and rewind again");
+        nodes.run("outbox", "accept", NAME);
+        rebuild();
     }
 
     private String rewind(String to, long millis) {

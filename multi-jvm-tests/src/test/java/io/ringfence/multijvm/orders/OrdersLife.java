@@ -283,7 +283,7 @@ final class OrdersLife {
                     comparison.expectRestore();
                     nodes.startAll(release);
                     awaitActive(release);
-                    ledger.rebuild();
+                    ledger.rebuildAfterRestore();
                 });
         return "under release " + release + ", N = " + saved.partitions();
     }
