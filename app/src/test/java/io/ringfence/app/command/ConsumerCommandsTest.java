@@ -235,6 +235,26 @@ class ConsumerCommandsTest {
         awaitReport(keys());
     }
 
+    /** Otherwise the operator would repeat the acceptance, without having emptied the report. */
+    @Test
+    @Order(6)
+    void aForeignPositionThatARewindFindsIsAcceptedBeforeTheRewind() {
+        model.execute("UPDATE ringfence_outbox_position SET epoch = 8 WHERE name LIKE '%/owner'");
+        Terminal terminal = new Terminal();
+
+        assertThat(terminal.run(http.port(), "outbox", "rewind", "report", "--to", "oldest"))
+                .isEqualTo(Exit.UNKNOWN);
+        assertThat(terminal.out()).contains("It then stops again, for the rewind");
+        run("outbox accept report");
+
+        assertThat(run("outbox list").lines())
+                .filteredOn(line -> line.contains("Remove from the read model"))
+                .hasSize(2);
+        model.execute("DELETE FROM report");
+        run("outbox accept report");
+        awaitReport(keys());
+    }
+
     private static String run(String line) {
         Terminal terminal = new Terminal();
         assertThat(terminal.run(http.port(), line.split(" "))).as(terminal::err).isEqualTo(Exit.OK);

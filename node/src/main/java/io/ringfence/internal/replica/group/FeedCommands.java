@@ -38,6 +38,10 @@ public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline e
     /** A rewind cannot fence such a position, because a copy must not write to that read model. */
     private static final List<String> OF_ANOTHER_GROUP = List.of("restored", "foreign");
 
+    private static final String FOREIGN =
+            "%1$s has stopped at a position from another group, or from before a restore. If its"
+                    + " read model belongs to this group, run ringfence outbox accept %1$s";
+
     /**
      * @param found whether the partition had such a consumer
      * @param events how many wait after a rewind, or were given up
@@ -76,11 +80,7 @@ public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline e
             return invalid(why.formatted(shared().replica(), name));
         }
         if (hasStopped(OF_ANOTHER_GROUP)) {
-            String why =
-                    "%1$s has stopped at a position from another group, or from before a restore."
-                        + " If its read model belongs to this group, run ringfence outbox accept"
-                        + " %1$s, and rewind again";
-            return invalid(why.formatted(name));
+            return invalid(FOREIGN.formatted(name) + ", and rewind again");
         }
         return run(reader -> rewind(subscribed(reader), timeMillis));
     }
@@ -108,22 +108,24 @@ public record FeedCommands(RunningReplica<?, ?> replica, String name, Deadline e
         long events = countAfter(reader, streams, position);
         boolean stops = shared().effects().isReadModel(name);
         EntryId at = send(Acknowledgement.of(Kind.REWIND, name, to));
-        if (stops && !awaitStop()) {
-            return new Outcome.Unknown<>(
-                    name
-                            + " is rewound, but has not stopped yet, so leave its read model as it"
-                            + " is. See ringfence outbox list");
-        }
+        Optional<String> unfenced = stops ? awaitStop() : Optional.empty();
+        if (unfenced.isPresent()) return new Outcome.Unknown<>(unfenced.get().formatted(name));
         return new Outcome.Done<>(
                 new Result(true, events, keptSinceMillis.orElse(null), stops), at);
     }
 
-    private boolean awaitStop() throws InterruptedException {
+    /** Returns a format for the consumer's name, unless it has stopped for the rewind. */
+    private Optional<String> awaitStop() throws InterruptedException {
         while (!end.isOver()) {
-            if (hasStopped(List.of(DeliveryRun.REWOUND))) return true;
+            if (hasStopped(List.of(DeliveryRun.REWOUND))) return Optional.empty();
+            if (hasStopped(OF_ANOTHER_GROUP)) {
+                return Optional.of(FOREIGN + ". It then stops again, for the rewind");
+            }
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
         }
-        return false;
+        return Optional.of(
+                "%s is rewound, but has not stopped yet, so leave its read model as it is. See"
+                        + " ringfence outbox list");
     }
 
     private boolean hasStopped(List<String> causes) {

@@ -15,6 +15,7 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.replica.context.GroupContext;
 import io.ringfence.internal.replica.context.GroupEffects;
+import io.ringfence.internal.replica.delivery.DeliveryRun;
 import io.ringfence.internal.replica.delivery.EntityOutboxes;
 import io.ringfence.internal.replica.delivery.LeaderTaskRunner;
 import io.ringfence.internal.replica.delivery.OutboxDelivery;
@@ -202,7 +203,7 @@ final class LocalOutboxes<C, R> {
                                         + " there is nothing to accept");
                     }
                     return send(EffectsCodec.encodeAcceptance(outbox), end)
-                            .thenCompose(sent -> resumed(group, outbox, sent, end));
+                            .thenCompose(sent -> resumed(group, found, sent, end));
                 });
     }
 
@@ -210,7 +211,7 @@ final class LocalOutboxes<C, R> {
      * The leader's node acts on an acceptance after the entry, so only the status has the result.
      */
     private static CompletionStage<Outcome<EntryId>> resumed(
-            GroupHandle<?, ?> group, String outbox, Outcome<EntryId> sent, Deadline end) {
+            GroupHandle<?, ?> group, OutboxStatus before, Outcome<EntryId> sent, Deadline end) {
         if (!(sent instanceof Outcome.Done<EntryId>)) {
             return CompletableFuture.completedFuture(sent);
         }
@@ -221,14 +222,22 @@ final class LocalOutboxes<C, R> {
                 .thenCompose(
                         now ->
                                 now instanceof Outcome.Done<List<OutboxStatus>> done
-                                                && named(done.result(), outbox)
-                                                        .flatMap(OutboxStatus::stopped)
-                                                        .isEmpty()
+                                                && hasTakenAcceptance(before, done.result())
                                         ? CompletableFuture.completedFuture(sent)
                                         : Callbacks.after(RETRY_INTERVAL)
                                                 .thenCompose(
                                                         waited ->
-                                                                resumed(group, outbox, sent, end)));
+                                                                resumed(group, before, sent, end)));
+    }
+
+    /**
+     * A rewind that waited behind the accepted position stops the outbox again. That stop must not
+     * look like a failed acceptance, whose repetition would accept the rewind too.
+     */
+    private static boolean hasTakenAcceptance(OutboxStatus before, List<OutboxStatus> now) {
+        Optional<String> stop = named(now, before.name()).flatMap(OutboxStatus::stopped);
+        return stop.isEmpty()
+                || (stop.get().equals(DeliveryRun.REWOUND) && !stop.equals(before.stopped()));
     }
 
     /** Checks the status first: a leader that reports the outbox also supports the request. */
