@@ -1,5 +1,6 @@
 package shop
 
+import com.fasterxml.jackson.annotation.JsonInclude
 import io.ringfence.api.*
 import io.ringfence.api.internal.MachineFormats
 import io.ringfence.api.internal.codec.JsonEvents
@@ -247,6 +248,25 @@ class ConstructorChecks {
         }
         assertThat(read(Timed::class.java)).isEqualTo(Timed("a", 17))
         assertThat(read(Later::class.java)).isEqualTo(Later("a", 17, 5))
+    }
+
+    data class Sparse(
+        val id: String,
+        @field:JsonInclude(JsonInclude.Include.NON_NULL) val label: String? = "none",
+        @field:JsonInclude(JsonInclude.Include.NON_NULL) val note: String? = null)
+
+    /** The group would read its stored default for the missing label. */
+    fun anAnnotationLeavesOutNoNullWhoseFieldHasAnotherDefault() {
+        val missing = types(Sparse::class.java).missingFields(
+            TypeShape(types(Sparse::class.java).shape().text(), sortedMapOf("Sparse.label" to "\"none\"")))
+        val sent = Last(Sparse::class.java).codec().encodeCommand(Sparse("a", null))
+
+        val received = MachineFormats.with({ missing }, Last(Sparse::class.java)).codec().decodeCommand(sent)
+
+        assertThat(received).isEqualTo(Sparse("a", null))
+        assertThat(String(sent)).doesNotContain("note")
+        val exported = JsonEvents((JsonCodec.events(Sparse::class.java) as JsonEvents<Sparse>).event().whole()).encode(received)
+        assertThat(String(exported)).contains("\"label\":null")
     }
 
     /** 2cfcc64f stored what the plugin's constructor leaves in an added collection. */

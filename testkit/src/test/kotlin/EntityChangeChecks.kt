@@ -76,9 +76,9 @@ class EntityChangeChecks {
         "tags", true)
 
     data class Label(override val key: String, override val state: Int) : Fields
-    data class Labeled(@JsonInclude(JsonInclude.Include.NON_NULL) val label: String? = "none", val size: Int)
+    data class Labeled(@field:JsonInclude(JsonInclude.Include.NON_NULL) val label: String? = "none", val size: Int)
 
-    /** Even an export leaves out this null. */
+    /** The stored JSON leaves out this null. A client must not read the default for it. */
     private val labeled = object : TableKind<Labeled, Label>("kotlin-omitted", ::Label,
         listOf(Labeled("", 0), Labeled("a", 1), Labeled(null, 1))) {}
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import io.ringfence.api.internal.values.Fields;
 import java.lang.reflect.Field;
@@ -13,12 +14,21 @@ final class CurrentAnnotations extends SealedTypes {
     private static final JsonInclude.Value ALWAYS =
             JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
 
+    private final transient KotlinFields kotlin;
+
+    CurrentAnnotations(KotlinFields kotlin) {
+        this.kotlin = kotlin;
+    }
+
     /** {@link OmittedFields} decides on each field that has no annotation of its own. */
     @Override
     public JsonInclude.Value findPropertyInclusion(Annotated property) {
         JsonInclude.Value annotated = super.findPropertyInclusion(property);
         boolean decided = annotated.getValueInclusion() != JsonInclude.Include.USE_DEFAULTS;
-        return decided ? annotated : ALWAYS;
+        if (!decided) return ALWAYS;
+        return property instanceof AnnotatedField field && kotlin.isAlwaysWritten(field)
+                ? ALWAYS
+                : annotated;
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class JsonMappers {
         }
         return complete(
                 new JsonMapper.Builder(mapper)
-                        .annotationIntrospector(new CurrentAnnotations())
+                        .annotationIntrospector(new CurrentAnnotations(kotlin))
                         .addModule(new JdkValues())
                         .addModule(new ValueModule(kotlin, key.dialect())));
     }

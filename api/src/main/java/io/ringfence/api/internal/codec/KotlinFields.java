@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.ringfence.api.internal.codec.MissingFields.Use;
 import io.ringfence.api.internal.values.Difference;
@@ -116,6 +117,18 @@ record KotlinFields(JsonMappers mappers, JsonForm form, MissingFields missing) {
             return any -> false;
         }
         return missing.shaped() ? blank : unshaped;
+    }
+
+    /**
+     * Whether no annotation may leave the field out. The reader of a command, a reply or an export
+     * would take a default that the writer does not know. Stored JSON is read back instead.
+     */
+    boolean isAlwaysWritten(AnnotatedField field) {
+        if (form != JsonForm.WHOLE && missing.use() == Use.STORED) return false;
+        KotlinClass kotlin = KotlinClass.of(field.getDeclaringClass());
+        Property property = kotlin == null ? null : kotlin.property(field.getAnnotated());
+        Predicate<Object> blank = OmittedFields.isBlank(field.getType(), form);
+        return property != null && hasOtherDefault(field.getDeclaringClass(), property, blank);
     }
 
     /** The mapper is still being built, so the stored default is read at the first test. */
