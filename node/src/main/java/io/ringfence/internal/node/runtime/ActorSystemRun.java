@@ -4,6 +4,7 @@ import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
+import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import com.typesafe.config.Config;
@@ -16,6 +17,7 @@ import io.ringfence.internal.replica.context.HostSetup;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.StartupException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -37,6 +39,9 @@ final class ActorSystemRun {
     private final Database database;
     private final ActorSystem<?> system;
     private final NodeProgram program;
+    private final JoinDeadline deadline;
+    private final long createdNanos;
+    private boolean joined;
 
     /** Throws {@link StartupException} if the actor system cannot be created. */
     ActorSystemRun(
@@ -44,10 +49,12 @@ final class ActorSystemRun {
             Config settings,
             Database database,
             HostSetup host,
-            NodeProgram program) {
+            NodeProgram program,
+            JoinDeadline deadline) {
         this.place = place;
         this.database = database;
         this.program = program;
+        this.deadline = deadline;
         Config config = Journal.configure(settings, database);
         validate(config);
         try {
@@ -62,6 +69,7 @@ final class ActorSystemRun {
             throw new StartupException(
                     "the actor system cannot start: " + ExceptionText.message(e), e);
         }
+        this.createdNanos = System.nanoTime();
     }
 
     private static void validate(Config config) {
@@ -107,19 +115,30 @@ final class ActorSystemRun {
         }
     }
 
-    /** Restarts a stopped embedded database, and leaves an isolated cluster. */
+    /** Restarts a stopped embedded database, ends a futile join, and leaves an isolated cluster. */
     private void monitor(NodeDatabase databases, NodeName name, IsolationMonitor isolation) {
         if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) return;
         try {
             boolean moved = !databases.running().equals(database);
             if (moved) rejoin("the database has another address now");
             else if (name.hasResolvedSince(place)) rejoin("a seed resolves to this node now");
+            else if (isJoiningInVain()) giveUpJoining();
             else isolation.reasonToLeave(System.nanoTime()).ifPresent(this::downSelf);
         } catch (StartupException e) {
             LOG.warn("{}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private boolean isJoiningInVain() {
+        joined |= !Cluster.get(system).selfMember().status().equals(MemberStatus.removed());
+        return !joined && deadline.hasPassed(Duration.ofNanos(System.nanoTime() - createdNanos));
+    }
+
+    private void giveUpJoining() {
+        LOG.warn("no cluster has admitted this node, and the first seed is down or paused");
+        CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterJoinUnsuccessfulReason());
     }
 
     /** No other node could agree to this node's leaving, so it downs itself. */

@@ -85,7 +85,7 @@ public final class NodeRuntime {
         name.warnOfDnsCache();
         name.awaitAddress(settings, shutdown);
         place = name.place(settings);
-        current = start(running, settings(place.seeds(), false), database.acquireOwnership(place));
+        current = start(running, place.seeds(), false);
     }
 
     /**
@@ -137,18 +137,19 @@ public final class NodeRuntime {
         place = name.place(givenSettings());
         List<HostPort> seeds =
                 program.suppliesSystem() ? place.seeds() : inOrder(running, joinFailed);
-        // Finding the cluster takes a while, in which the database session may end.
-        return start(running, settings(seeds, joinFailed), database.acquireOwnership(place));
+        return start(running, seeds, joinFailed);
     }
 
     /**
      * After a failed join, listening seeds have had enough time, so their timeout is not raised.
      */
-    private Config settings(List<HostPort> seeds, boolean joinFailed) {
+    private ActorSystemRun start(Database running, List<HostPort> seeds, boolean joinFailed)
+            throws InterruptedException {
         Config settings = name.settingsAt(place, program.settings(seeds, place.own()));
-        if (program.suppliesSystem()) return settings;
-        Config patient = SeedOrder.withJoinTimeout(settings, place.groups().size());
-        return joinFailed ? patient : SeedOrder.withSeedTimeout(patient, place, seeds);
+        if (program.suppliesSystem()) return start(running, settings, JoinDeadline.NONE);
+        JoinDeadline deadline = JoinDeadline.of(settings, seeds, place.groups().size());
+        if (!joinFailed) settings = SeedOrder.withSeedTimeout(settings, place, seeds);
+        return start(running, deadline.configure(settings), deadline);
     }
 
     private Config givenSettings() {
@@ -164,8 +165,10 @@ public final class NodeRuntime {
                 () -> SoleVoter.isThisNode(place, givenSettings(), running));
     }
 
-    private ActorSystemRun start(Database running, Config settings, Ownership ownership)
+    private ActorSystemRun start(Database running, Config settings, JoinDeadline deadline)
             throws InterruptedException {
+        // Finding the cluster takes a while, in which the database session may end.
+        Ownership ownership = database.acquireOwnership(place);
         HostSetup host =
                 new HostSetup(
                         place.groups(),
@@ -175,7 +178,7 @@ public final class NodeRuntime {
         ActorSystemRun run;
         shutdown.beginCreation();
         try {
-            run = new ActorSystemRun(place, settings, running, host, program);
+            run = new ActorSystemRun(place, settings, running, host, program, deadline);
         } catch (Throwable e) {
             shutdown.clearCurrent();
             throw e;

@@ -27,8 +27,6 @@ final class SeedOrder {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final String TIMEOUT = "akka.cluster.seed-node-timeout";
     private static final int TIMEOUT_FACTOR = 3;
-    private static final String JOIN_TIMEOUT =
-            "akka.cluster.shutdown-after-unsuccessful-join-seed-nodes";
 
     private SeedOrder() {}
 
@@ -82,14 +80,6 @@ final class SeedOrder {
         Duration longer = settings.getDuration(TIMEOUT).multipliedBy(TIMEOUT_FACTOR);
         return settings.withValue(
                 TIMEOUT, ConfigValueFactory.fromAnyRef(longer.toMillis() + " ms"));
-    }
-
-    /** The groups start while their node joins, and on a busy machine each one delays the join. */
-    static Config withJoinTimeout(Config settings, int groups) {
-        if (settings.getString(JOIN_TIMEOUT).equalsIgnoreCase("off")) return settings;
-        Duration longer = settings.getDuration(JOIN_TIMEOUT).plusSeconds(groups - 1L);
-        return settings.withValue(
-                JOIN_TIMEOUT, ConfigValueFactory.fromAnyRef(longer.toMillis() + " ms"));
     }
 
     private static int indexOfOwn(NodePlace place) {

@@ -2,8 +2,6 @@ package io.ringfence.internal.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.internal.values.Roster;
 import java.io.IOException;
@@ -12,7 +10,6 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,16 +53,5 @@ class SeedOrderTest {
         } finally {
             shutdown.end();
         }
-    }
-
-    @Test
-    void aNodeWithManyGroupsHasMoreTimeToJoin() {
-        String path = "akka.cluster.shutdown-after-unsuccessful-join-seed-nodes";
-        Config limited = ConfigFactory.parseMap(Map.of(path, "15 s"));
-        Config unlimited = ConfigFactory.parseMap(Map.of(path, "off"));
-
-        assertThat(SeedOrder.withJoinTimeout(limited, 1).getDuration(path)).hasSeconds(15);
-        assertThat(SeedOrder.withJoinTimeout(limited, 24).getDuration(path)).hasSeconds(38);
-        assertThat(SeedOrder.withJoinTimeout(unlimited, 24)).isEqualTo(unlimited);
     }
 }

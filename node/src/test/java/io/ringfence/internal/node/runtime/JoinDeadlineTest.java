@@ -1,0 +1,66 @@
+package io.ringfence.internal.node.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class JoinDeadlineTest {
+    private static final String PATH = "akka.cluster.shutdown-after-unsuccessful-join-seed-nodes";
+    private static final Config LIMITED = ConfigFactory.parseMap(Map.of(PATH, "15 s"));
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    @Test
+    void aNodeKeepsJoiningWhileTheFirstSeedRuns() throws IOException {
+        HttpServer running = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+        running.start();
+        try {
+            JoinDeadline deadline = JoinDeadline.of(LIMITED, at(running.getAddress().getPort()), 1);
+
+            assertThat(deadline.hasPassed(TIMEOUT)).isFalse();
+            assertThat(deadline.configure(LIMITED).getDuration(PATH)).hasSeconds(45);
+        } finally {
+            running.stop(0);
+        }
+    }
+
+    @Test
+    void aNodeGivesUpIfTheFirstSeedIsPausedOrDown() throws IOException {
+        JoinDeadline deadline;
+        try (ServerSocket paused = new ServerSocket(0, 9, LOOPBACK)) {
+            deadline = JoinDeadline.of(LIMITED, at(paused.getLocalPort()), 1);
+            assertThat(deadline.hasPassed(TIMEOUT)).isTrue();
+        }
+        assertThat(deadline.hasPassed(TIMEOUT)).isTrue();
+        assertThat(deadline.hasPassed(TIMEOUT.minusMillis(1))).isFalse();
+    }
+
+    @Test
+    void aNodeWithManyGroupsHasMoreTimeToJoin() {
+        assertThat(JoinDeadline.of(LIMITED, List.of(), 24).configure(LIMITED).getDuration(PATH))
+                .hasSeconds(38);
+    }
+
+    @Test
+    void theTimeoutCanBeTurnedOff() {
+        Config unlimited = ConfigFactory.parseMap(Map.of(PATH, "off"));
+        JoinDeadline deadline = JoinDeadline.of(unlimited, at(1), 24);
+
+        assertThat(deadline.configure(unlimited)).isEqualTo(unlimited);
+        assertThat(deadline.hasPassed(Duration.ofDays(1))).isFalse();
+    }
+
+    private static List<HostPort> at(int port) {
+        return List.of(new HostPort(LOOPBACK.getHostAddress(), port));
+    }
+}
