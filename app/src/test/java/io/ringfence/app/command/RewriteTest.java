@@ -292,7 +292,6 @@ class RewriteTest {
 
     @Test
     @Order(8)
-    @Tag("release")
     void aLaterBackupKeepsItsMarksInAnotherNumberOfPartitions() {
         scene.stopAll();
         ReplicaSetup<?, ?> wider =
