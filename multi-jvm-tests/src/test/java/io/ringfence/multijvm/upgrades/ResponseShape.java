@@ -79,6 +79,8 @@ final class ResponseShape {
 
     private void addFields(String path, JsonNode value) {
         parts.add("field " + path);
+        // Only the node that happened to win an election has these fields. StatusJsonTest has them.
+        if (path.equals(".lastFailover")) return;
         value.properties().forEach(e -> addFields(path + "." + e.getKey(), e.getValue()));
         if (value.isArray()) value.forEach(each -> addFields(path + "[]", each));
     }
