@@ -186,11 +186,12 @@ class ReleaseIT {
     }
 
     @Test
-    void theBomListsOnlyRingfenceAkkaScalaAndJackson() throws IOException {
+    void theBomListsOnlyRingfenceAkkaScalaJacksonAndItu() throws IOException {
         String bom = Files.readString(file("bom", ".pom"));
         assertThat(bom).doesNotContain("<parent>");
         assertThat(JARS).allMatch(module -> bom.contains(">ringfence-" + module + "<"));
-        String groups = "io.ringfence|org.scala-lang|.*[.]akka.*|com.fasterxml.jackson";
+        String groups =
+                "io.ringfence|org.scala-lang|.*[.]akka.*|com.fasterxml.jackson|com.ethlo.time";
         assertThat(Pattern.compile("<dependency>\\s*<groupId>(.*?)<").matcher(bom).results())
                 .extracting(group -> group.group(1))
                 .contains("com.typesafe.akka", "com.fasterxml.jackson")
