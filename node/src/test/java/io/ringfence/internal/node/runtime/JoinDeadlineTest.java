@@ -20,6 +20,9 @@ class JoinDeadlineTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
+    /** A port that was just closed may still be open in a process that another test is starting. */
+    private static final int CLOSED_PORT = 1;
+
     @Test
     void aNodeKeepsJoiningWhileTheFirstSeedRuns() throws IOException {
         HttpServer running = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
@@ -36,13 +39,13 @@ class JoinDeadlineTest {
 
     @Test
     void aNodeGivesUpIfTheFirstSeedIsPausedOrDown() throws IOException {
-        JoinDeadline deadline;
         try (ServerSocket paused = new ServerSocket(0, 9, LOOPBACK)) {
-            deadline = JoinDeadline.of(LIMITED, at(paused.getLocalPort()), 1);
+            JoinDeadline deadline = JoinDeadline.of(LIMITED, at(paused.getLocalPort()), 1);
             assertThat(deadline.hasPassed(TIMEOUT)).isTrue();
         }
-        assertThat(deadline.hasPassed(TIMEOUT)).isTrue();
-        assertThat(deadline.hasPassed(TIMEOUT.minusMillis(1))).isFalse();
+        JoinDeadline down = JoinDeadline.of(LIMITED, at(CLOSED_PORT), 1);
+        assertThat(down.hasPassed(TIMEOUT)).isTrue();
+        assertThat(down.hasPassed(TIMEOUT.minusMillis(1))).isFalse();
     }
 
     @Test
@@ -54,7 +57,7 @@ class JoinDeadlineTest {
     @Test
     void theTimeoutCanBeTurnedOff() {
         Config unlimited = ConfigFactory.parseMap(Map.of(PATH, "off"));
-        JoinDeadline deadline = JoinDeadline.of(unlimited, at(1), 24);
+        JoinDeadline deadline = JoinDeadline.of(unlimited, at(CLOSED_PORT), 24);
 
         assertThat(deadline.configure(unlimited)).isEqualTo(unlimited);
         assertThat(deadline.hasPassed(Duration.ofDays(1))).isFalse();

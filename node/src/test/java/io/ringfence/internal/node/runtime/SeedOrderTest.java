@@ -20,12 +20,11 @@ class SeedOrderTest {
 
     @Test
     void aSeedThatAcceptsConnectionsIsUp() throws IOException {
-        HostPort port;
         try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = new HostPort("127.0.0.1", listening.getLocalPort());
+            HostPort port = new HostPort("127.0.0.1", listening.getLocalPort());
             assertThat(SeedOrder.isListening(port)).isTrue();
         }
-        assertThat(SeedOrder.isListening(port)).isFalse();
+        assertThat(SeedOrder.isListening(new HostPort("127.0.0.1", 1))).isFalse();
     }
 
     @Test
