@@ -21,7 +21,9 @@ import io.ringfence.http.internal.tls.Tls;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -101,8 +103,9 @@ class SecretsTest {
             var counter =
                     RingfenceClient.get(service.system).group("counter", AtomicCounter.codec());
             done(counter.session().submit(new CounterCommand.Add(1), TIMEOUT));
-            assertThatThrownBy(() -> handshakeWithoutACertificate(hosts.port("r1")))
-                    .isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> readWithoutACertificate(hosts.port("r1")))
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(SocketTimeoutException.class);
 
             Map<String, String> url = Map.of("RINGFENCE_URL", "https://localhost:" + http.port());
             assertThat(terminal.run(url, "members", "--secrets-dir", node.toString()))
@@ -135,10 +138,13 @@ class SecretsTest {
         return Duration.ofDays(days).toSeconds();
     }
 
-    private void handshakeWithoutACertificate(int port) throws IOException {
+    /** In TLS 1.3 a client is rejected after its handshake. An accepted client would time out. */
+    private void readWithoutACertificate(int port) throws IOException {
         var context = Tls.context(Optional.empty(), Optional.of(node.resolve("ca.crt")));
         try (var socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.startHandshake();
+            if (socket.getInputStream().read() < 0) throw new EOFException("closed by the node");
         }
     }
 }
