@@ -101,7 +101,9 @@ final class Pods implements AutoCloseable {
         String url = "--url=https://127.0.0.1:" + http.get(pod);
         List<String> line = List.of("init", url, "--secrets-dir=" + secrets);
         NodeProcess init = NodeProcess.start(line, root.resolve("logs"), "init");
-        assertThat(init.exitCode(TestCluster.FORMING)).as(() -> init.lastLines(30)).isZero();
+        assertThat(init.exitCode(TestCluster.FORMING))
+                .as(() -> init.lastLines(30) + process(pod).lastLines(60))
+                .isZero();
         return String.join("\n", init.output());
     }
 
