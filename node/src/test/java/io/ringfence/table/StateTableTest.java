@@ -342,7 +342,7 @@ class StateTableTest {
         add(table("gaps").withHistory(YEAR));
         add(table("whole").withHistory(YEAR));
         awaitCaughtUp("whole");
-        for (String key : List.of("changed", "deleted", "same")) write(key, "before");
+        for (String key : List.of("changed", "deleted", "same", "touched")) write(key, "before");
         awaitCaughtUp("gaps");
         awaitAcknowledged("gaps");
         model.execute(
@@ -365,6 +365,7 @@ class StateTableTest {
         skip("gaps");
         await(() -> assertThat(statuses("gaps")).allMatch(each -> each.refilled().isPresent()));
         write("created1", "later");
+        submit(new Touch("touched"), Map.of());
         compact();
         model.execute("DROP FUNCTION outage CASCADE");
 
@@ -377,6 +378,8 @@ class StateTableTest {
         assertThat(history("gaps", "created0", columns)).containsExactly("> during t");
         assertThat(history("gaps", "same", "command")).containsExactly("Write");
         assertThat(history("gaps", "created1", columns)).containsExactly("Write > later t");
+        assertThat(history("gaps", "touched", columns + ", after_revision"))
+                .endsWith("Touch > t 1");
         String marks = "SELECT metadata->>'partition' FROM %s_history WHERE metadata ? 'since'";
         assertThat(model.strings(marks.formatted("gaps"))).containsExactlyInAnyOrder("0", "1");
 

@@ -13,12 +13,13 @@ import java.util.Map;
 final class OrdersDatabase implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** A decision that changes nothing has no states. */
+    /** A decision that changes nothing has no states, even after a gap, but has a revision. */
     private static final String HISTORY =
             """
             SELECT key, after FROM (
               SELECT DISTINCT ON (key) key, after FROM orders_history
-              WHERE key IS NOT NULL AND (gap OR before IS NOT NULL OR after IS NOT NULL)
+              WHERE key IS NOT NULL
+                AND (before IS NOT NULL OR after IS NOT NULL OR (gap AND after_revision IS NULL))
               ORDER BY key, id DESC
             ) latest WHERE after IS NOT NULL
             """;
