@@ -20,8 +20,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
-/** Partitions move under transfers, while the nodes of the moves are killed and paused. */
+/**
+ * Partitions move under transfers, while the nodes of the moves are killed and paused. Six nodes
+ * need both cores of a small machine, so their tests run alone.
+ */
 class ScalingIT {
     private static final int CLIENTS = 8;
     private static final int PAUSE_MILLIS = 500;
@@ -53,6 +58,7 @@ class ScalingIT {
 
     @Test
     @Tag("release")
+    @ResourceLock(Resources.GLOBAL)
     void threeNodesGrowToSixAndShrinkToFour() {
         ledger = new LedgerCluster("scaling", 12, "r1", "r2", "r3");
         ledger.startAll();
@@ -81,6 +87,7 @@ class ScalingIT {
 
     @Test
     @Tag("release")
+    @ResourceLock(Resources.GLOBAL)
     void aBackupOfSixNodesRestoresToFour() throws IOException {
         ledger = new LedgerCluster("scaling-backup", 12, "r1", "r2", "r3", "r4", "r5", "r6");
         ledger.startAll();
