@@ -392,7 +392,7 @@ class ErasureTest {
                 """
                 CREATE TABLE former AS SELECT '%s' AS key;
                 INSERT INTO ringfence_table_position SELECT 'former/0', 'former', kind, position
-                FROM ringfence_table_position WHERE kind = 'customer' LIMIT 1
+                FROM ringfence_table_position WHERE name = 'customers/0'
                 """
                         .formatted(SECRET));
 
